@@ -317,7 +317,7 @@ export interface ClusterPort extends ClusterHistory, ClusterView {
   readonly serving: readonly string[];
   /** What binaries asked of the system, and the supervisor does not emulate. */
   readonly unsupported?: readonly string[];
-  /** After the end of a run: where binaries have behaved differently from the model. */
+  /** After the end of a run: where binaries have behaved differently from the model, and the violations among that. */
   differences?(): readonly Finding[];
   /** The data races that programs with Go's race detector have reported so far, each once. */
   races?(): readonly Finding[];

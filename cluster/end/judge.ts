@@ -10,6 +10,7 @@ import {countFindings} from '../../history/counted-findings.ts';
 import {hasServed} from '../../history/failed-start.ts';
 import {type Excuse, excused} from '../../history/findings/excuse.ts';
 import {type Finding, finding as makeFinding} from '../../history/findings/finding.ts';
+import {isDifference, isIndependent} from '../../history/findings/independent.ts';
 import type {LeaseCheckpoints} from '../../history/lease-log.ts';
 import {type LeftOut, leftOutOf} from '../../history/left-out.ts';
 import {toleratedCount} from '../../sim/fault-atlas.ts';
@@ -63,7 +64,8 @@ export function judgeRun(run: FinishedRun): Judgement {
   const failures = run.watched.filter(({kind, rule}) => kind === 'error' || rule === 'thread-spins');
   const unsupported = run.port.unsupported ?? [];
   const isInDoubt = failures.length > 0 || unsupported.length > 0;
-  const differences = isInDoubt || run.history === 'cut' ? hangsAtStart(run) : (run.port.differences?.() ?? []);
+  const compared = isInDoubt || run.history === 'cut' ? hangsAtStart(run) : (run.port.differences?.() ?? []);
+  const differences = compared.filter(isDifference);
   const checked = withTrustedLog(evidenceIn(run), differences);
   const counting = engine.clock === 'virtual' ? engine : {};
   const {findings: found, warnings} = countFindings(
@@ -75,8 +77,13 @@ export function judgeRun(run: FinishedRun): Judgement {
     found.map((one) => excused(one, excuse)),
     unsupported,
   );
+  // After another violation, also one that is excused, most wrong responses only follow from it.
+  const isSpoiled = blamed.some((one) => !isIndependent(one) && (one.kind === 'violation' || one.excuse !== undefined));
   // Nothing that has happened in the run excuses a data race or a difference.
-  const {findings} = countFindings([...blamed, ...(run.port.races?.() ?? []), ...differences], counting);
+  const {findings} = countFindings(
+    [...blamed, ...(run.port.races?.() ?? []), ...(isSpoiled ? differences : compared)],
+    counting,
+  );
   const evidence = {...checked, ...(warnings.length > 0 && {warnings}), ...(differences.length > 0 && {differences})};
   const leftOut = leftOutOf(recorder.leftOut);
   if (cluster === undefined) return {findings, evidence, leftOut};

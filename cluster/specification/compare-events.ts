@@ -9,6 +9,7 @@ import {ok} from '../../server-core/rpctypes/error.ts';
 import {watchBehaviours} from '../../server-core/watch/behaviours.ts';
 import {NO_WATCH} from '../../server-core/watch/watcher.ts';
 import {withoutDefaults} from './compare-responses.ts';
+import {isDocumentedField} from './documented.ts';
 import {firstDifference, kindOfField, type Mismatch, mismatch} from './first-difference.ts';
 import type {ModelState} from './model-state.ts';
 import type {Arrival, SeenCall, SeenWatchStream, Sent} from './seen-calls.ts';
@@ -127,8 +128,12 @@ export function compareEvents(
     const found = received.writtenIndex <= lastIndex ? differenceIn(received) : undefined;
     if (found === undefined) continue;
     const call = `the watch ${show(withoutDefaults(request))}`;
-    const expectation = `Watch/Watch ${kindOfField(found.field)}`;
-    return [finding('events-differ', {member, release, expectation, call, ...found, atUs: received.atUs})];
+    const kind = kindOfField(found.field);
+    const facts = {member, release, call, ...found, atUs: received.atUs};
+    return [
+      finding('events-differ', {...facts, expectation: `Watch/Watch ${kind}`}),
+      ...(isDocumentedField('Watch', kind) ? [finding('events-against-api', {...facts, detail: kind})] : []),
+    ];
   }
   return [];
 }

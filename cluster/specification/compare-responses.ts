@@ -12,6 +12,7 @@ import type {ResponseHeader} from '../../server-core/etcdserverpb/types.ts';
 import type {GrpcCode} from '../../server-core/rpctypes/code.ts';
 import type {Answer, RpcError} from '../../server-core/rpctypes/error.ts';
 import * as errors from '../../server-core/rpctypes/errors.ts';
+import {ruleBrokenBy} from './documented.ts';
 import {EXPECTATIONS, type Expectation, keyOfProposal, keysOfEntry} from './expectations.ts';
 import {firstDifference, kindOfField, type Mismatch, mismatch} from './first-difference.ts';
 import type {Executed, ModelState} from './model-state.ts';
@@ -46,6 +47,9 @@ function isDecided({code, message}: RpcError, {config}: ModelState): boolean {
   return DECIDED_CODES.has(code) && !UNDECIDED.includes(message);
 }
 
+/** With the model's answer. */
+type Difference = Mismatch & {readonly due: Answer<object>};
+
 interface Pending {
   readonly member: string;
   readonly call: SeenCall;
@@ -58,7 +62,7 @@ interface Pending {
   /** The model's reason to reject it. */
   refusal?: RpcError | undefined;
   /** How the model's answer differs, at the entry or state that fits best. */
-  closest?: Mismatch | undefined;
+  closest?: Difference | undefined;
 }
 
 const revisionIn = (response: object): number | undefined =>
@@ -72,7 +76,7 @@ const withoutHeader = ({header: _header, ...rest}: {readonly header?: unknown}):
 /** The field of a difference in which a side has an error. */
 const RESULT = 'the result';
 
-function differenceOf({call, expectation}: Pending, expected: Answer<object>): Mismatch | undefined {
+function mismatchOf({call, expectation}: Pending, expected: Answer<object>): Mismatch | undefined {
   const {answer} = call;
   if (answer.kind === 'error' || expected.kind === 'error')
     return firstDifference(outcomeOf(answer), outcomeOf(expected), RESULT);
@@ -85,7 +89,13 @@ function differenceOf({call, expectation}: Pending, expected: Answer<object>): M
   );
 }
 
+function differenceOf(pending: Pending, due: Answer<object>): Difference | undefined {
+  const found = mismatchOf(pending, due);
+  return found && {...found, due};
+}
+
 export class ResponseComparison {
+  /** One that breaks a documented guarantee is followed by a violation. */
   readonly differences: Finding[] = [];
   private readonly state: ModelState;
   private readonly owners: ReadonlyMap<string, ByteString>;
@@ -185,17 +195,27 @@ export class ResponseComparison {
     const method = call.method.replace(/^.*\./, '');
     const user = this.owners.get(call.token ?? '');
     const shown = show('password' in request ? {...request, password: undefined} : withoutDefaults(request));
+    const reason = reasonOf(method, found);
+    const facts = {
+      member,
+      release: this.state.config.release,
+      call: `${method} ${shown}${user === undefined ? '' : ` of the user ${user}`}`,
+      error: answer.kind === 'error' ? answer.message : undefined,
+      ...{field, got, expected, atUs, user, appliedIndex},
+    };
     this.differences.push(
       finding('response-differs', {
-        member,
-        release: this.state.config.release,
+        ...facts,
         expectation: field.endsWith(OTHER_REVISION) ? OTHER_REVISION : `${method} ${kindOfField(field)}`,
         detail: field === RESULT ? masked(outcomeOf(call.answer)) : undefined,
-        reason: reasonOf(method, found),
-        call: `${method} ${shown}${user === undefined ? '' : ` of the user ${user}`}`,
-        error: answer.kind === 'error' ? answer.message : undefined,
-        ...{field, got, expected, atUs, user, appliedIndex},
+        reason,
       }),
+    );
+    const broken = found && ruleBrokenBy({...call, due: found.due, kindOfField: kindOfField(field)});
+    if (broken === undefined) return;
+    const error = found?.due.kind === 'error' ? found.due.message : facts.error;
+    this.differences.push(
+      finding(broken, {...facts, rpc: method, error, detail: field === RESULT ? undefined : reason}),
     );
   }
 }

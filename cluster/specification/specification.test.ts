@@ -2,6 +2,7 @@ import {readFileSync} from 'node:fs';
 import {gunzipSync} from 'node:zlib';
 import {describe, expect, test} from 'vitest';
 import {toId64} from '../../base/ids.ts';
+import {isDifference} from '../../history/findings/independent.ts';
 import {withoutTrailer} from '../../server-core/datadir/db-file.ts';
 import {
   encodeInternalRaftRequest,
@@ -13,7 +14,7 @@ import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
 import {type Event, NO_LEASE, putRequest, rangeRequest, revisionHeader} from '../../server-core/etcdserverpb/types.ts';
 import {watchCreateRequest, watchRequest, watchResponse} from '../../server-core/etcdserverpb/watch-messages.ts';
 import {isRpcError} from '../../server-core/rpctypes/error.ts';
-import {ERR_COMPACTED, ERR_EMPTY_KEY, ERR_TIMEOUT} from '../../server-core/rpctypes/errors.ts';
+import {ERR_COMPACTED, ERR_EMPTY_KEY, ERR_INVALID_SORT_OPTION, ERR_TIMEOUT} from '../../server-core/rpctypes/errors.ts';
 import {CommittedLog} from '../evidence/committed-log.ts';
 import {WrittenLog} from '../evidence/written-log.ts';
 import {tapCalls} from './seen-calls.ts';
@@ -21,10 +22,10 @@ import {Specification} from './specification.ts';
 import {storedState} from './stored-state.ts';
 
 /** One member, whose log and responses the test makes up. */
-function member(database?: Uint8Array) {
+function member(database?: Uint8Array, release = '3.6.14') {
   const [written, log] = [new WrittenLog(), new CommittedLog()];
   const specification = new Specification(log);
-  const process = specification.started('m1', {release: '3.6.14', flags: {}}, () => database);
+  const process = specification.started('m1', {release, flags: {}}, () => database);
   let nowUs = 0;
   const tap = tapCalls(process, specification.owners, () => ++nowUs);
   const commit = (body?: RaftRequestBody): void => {
@@ -38,8 +39,10 @@ function member(database?: Uint8Array) {
     if (entry !== undefined) commit(entry);
     tap.received(isRpcError(response) ? {kind: 'failure', id: 1, error: response} : {kind: 'reply', id: 1, response});
   };
-  const found = () => specification.differences()?.map(({rule, expectation}) => `${rule}: ${expectation}`);
-  return {specification, process, log, tap, commit, call, found};
+  const differences = () => specification.differences()?.filter(isDifference);
+  const found = () => differences()?.map(({rule, expectation}) => `${rule}: ${expectation}`);
+  const violations = () => specification.differences().flatMap((one) => (isDifference(one) ? [] : one.rule));
+  return {specification, process, log, tap, commit, call, differences, found, violations};
 }
 
 const put = (value: string) => ({kind: 'put', request: putRequest('a', value)}) as const;
@@ -86,11 +89,11 @@ describe('a response', () => {
   });
 
   test('has a reason that names no request', () => {
-    const {call, specification} = afterTwoPuts();
+    const {call, differences} = afterTwoPuts();
     call('/etcdserverpb.KV/Put', put('v3').request, {header: revisionHeader(4), prevKv: undefined});
     call('/etcdserverpb.KV/Range', rangeRequest('a'), read(1));
     call('/etcdserverpb.KV/Range', rangeRequest(''), read(2));
-    expect(specification.differences()?.map(({reason}) => reason)).toEqual([
+    expect(differences()?.map(({reason}) => reason)).toEqual([
       'no entry in the log',
       'kvs.value of KV',
       'success instead of InvalidArgument: etcdserver: key is not provided',
@@ -102,6 +105,32 @@ describe('a response', () => {
     call('/etcdserverpb.KV/Put', put('v3').request, {header: revisionHeader(3), prevKv: undefined}, put('v3'));
     call('/etcdserverpb.KV/Range', rangeRequest('a'), read(2));
     expect(found()).toEqual(['response-differs: header.revision']);
+  });
+});
+
+describe('a difference is a violation if the API decides', () => {
+  test.each([
+    ['a wrong field', {}, read(2, {createRevision: 3}), 'response-against-api'],
+    ['a wrong revision', {}, {...read(2), header: revisionHeader(9)}, 'response-against-api'],
+    ['an invalid request that succeeds', {key: ''}, read(2), 'request-not-rejected'],
+    ['a revision of the future that is read', {revision: 9}, read(2), 'request-not-rejected'],
+    ['an error that states a wrong fact', {revision: 2}, ERR_COMPACTED, 'request-wrongly-rejected'],
+    ['a stricter validation', {}, ERR_INVALID_SORT_OPTION, undefined],
+    ['one error instead of another', {revision: 9}, ERR_COMPACTED, undefined],
+    ['other pairs in an order that can have ties', {sortTarget: 'version'}, read(2, {key: 'b'}), undefined],
+    ['another lease, if only keys are asked for', {keysOnly: true}, read(2, {value: '', lease: toId64(7)}), undefined],
+  ])('%s', (_what, options, response, rule) => {
+    const {call, found, violations} = afterTwoPuts();
+    call('/etcdserverpb.KV/Range', {...rangeRequest('a'), ...options}, response);
+    expect(found()).toHaveLength(1);
+    expect(violations()).toEqual(rule === undefined ? [] : [rule]);
+  });
+
+  test('but not if the build has the behaviour of a later release', () => {
+    const {call, commit, found, violations} = member(undefined, '3.0.17');
+    commit(put('v1'));
+    call('/etcdserverpb.KV/Range', {...rangeRequest('a'), minModRevision: 3}, {...read(1), kvs: []});
+    expect([found(), violations()]).toEqual([['response-differs: KV/Range kvs'], []]);
   });
 });
 
@@ -119,13 +148,14 @@ test.each<[string, object, Event[][], string?]>([
   ['an event that it has filtered', {filters: ['no-put']}, [[event(1)]], 'events'],
   ['an early progress notification', {}, [[event(1)], []], 'the event before a progress notification'],
 ])('a watch that receives %s', (_what, options, batches, field) => {
-  const {tap, found} = afterTwoPuts();
+  const {tap, found, violations} = afterTwoPuts();
   const create = watchCreateRequest.make({key: 'a', startRevision: 2, ...options});
   tap.sent({kind: 'open', id: 1, method: '/etcdserverpb.Watch/Watch'});
   tap.sent({kind: 'message', id: 1, message: watchRequest.make({create})});
   for (const given of [{created: true}, ...batches.map((events) => ({events}))])
     tap.received({kind: 'message', id: 1, message: watchResponse.make({header: revisionHeader(3), ...given})});
   expect(found()).toEqual(field === undefined ? [] : [`events-differ: Watch/Watch ${field}`]);
+  expect(violations()).toEqual(field === undefined ? [] : ['events-against-api']);
 });
 
 describe('a database', () => {

@@ -2,16 +2,20 @@
 // raft log show during a run. At the end, the model of their release executes the committed entries, and every response,
 // watch event and stored state is compared with the result.
 
+import {must} from '../../base/assert.ts';
 import type {ByteString} from '../../base/byte-string.ts';
 import type {FileData} from '../../base/env/file-image.ts';
 import {groupBy} from '../../base/group-by.ts';
 import {InputError} from '../../base/input-error.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
+import {isDifference} from '../../history/findings/independent.ts';
 import type {DatabaseMoment} from '../../history/findings/rules/model.ts';
 import {signatureOf} from '../../history/findings/same-failure.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
+import {withoutBugs} from '../../server-core/release/ledger/ledger.ts';
 import {VERSION_CHANGES} from '../../server-core/release/ledger/version.ts';
+import {newestOf} from '../../server-core/release/released.ts';
 import {qualifyFlags} from '../../server-core/server/qualify-flags.ts';
 import type {CommittedLog} from '../evidence/committed-log.ts';
 import {configOfFlags} from '../setup/start-flags.ts';
@@ -40,6 +44,9 @@ interface SeenDatabase {
   readonly moment: DatabaseMoment;
   readonly stored: StoredState;
 }
+
+const firstOfEach = (all: readonly Finding[], keyOf: (one: Finding) => string): Finding[] =>
+  [...groupBy(all, keyOf).values()].flatMap((same) => same.slice(0, 1));
 
 /** Up to 3.4, only the keys are stored together with the consistent index. */
 const hasExactIndex = (release: string): boolean => switchesOf(VERSION_CHANGES, release).storesIndexBeforeCommits;
@@ -131,32 +138,52 @@ export class Specification {
     return new Set(this.processes.map(({settings}) => settings.release)).size <= 1;
   }
 
-  /** The first difference of each kind, in the order of time. Undefined: the model cannot follow this log. */
+  /**
+   * The first difference of each kind in the order of time, and then the first violation of each rule among them.
+   * Undefined: the model cannot follow this log.
+   */
   differences(): Finding[] | undefined {
+    const all = this.comparedWith();
+    if (all === undefined) return undefined;
+    const distinct = firstOfEach(all.filter(isDifference), (one) => `${signatureOf(one)} ${one.reason}`);
+    // One reason can be accepted, so its many requests must not push another one out.
+    const differences = distinct.filter(
+      ({reason}, at) => at < DIFFERENCES_MAX || distinct.findIndex((one) => one.reason === reason) === at,
+    );
+    return [...differences, ...this.confirmed(all.filter((one) => !isDifference(one)))];
+  }
+
+  /** The model has the known bugs of its release. A build that has fixed one of them, or has a later change, is right. */
+  private confirmed(violations: readonly Finding[]): Finding[] {
+    const others = violations.length === 0 ? [] : (this.comparedWith(withoutBugs(newestOf())) ?? []);
+    const isRepeated = ({rule, member, atUs}: Finding): boolean =>
+      others.some((other) => other.rule === rule && other.member === member && other.atUs === atUs);
+    return firstOfEach(violations.filter(isRepeated), ({rule}) => rule);
+  }
+
+  /** In the order of time. `build`: the model for all members, in place of that of their own release. */
+  private comparedWith(build?: string): Finding[] | undefined {
     const {initial, processes, log} = this;
     const firstIndex = initial === undefined ? 0 : initial.index;
     if (processes.length === 0) return [];
     if (firstIndex === undefined || !log.hasAllAfter(firstIndex)) return undefined;
     const groups = groupBy(processes, ({settings}) => JSON.stringify(settings));
-    const results = [...groups.values()].map((group) =>
-      withModel((group[0] as SeenProcess).settings, initial?.file, (state) => ({
+    const results = [...groups.values()].map((group) => {
+      const {settings} = must(group[0], 'a group has a process');
+      return withModel({...settings, release: build ?? settings.release}, initial?.file, (state) => ({
         found: this.compare(state, firstIndex, group),
         end: `${state.applier.store.stateDigest()} ${state.parts.auth.revision}`,
-      })),
-    );
+      }));
+    });
     // If releases execute the log differently, a member has a mixture of their states.
     if (results.some((result) => result === undefined || result.end !== results[0]?.end)) return undefined;
     const all = results.flatMap((result) => result?.found ?? []).sort((a, b) => (a.atUs ?? 0) - (b.atUs ?? 0));
     // Once the revisions differ, nearly every response does, and one defect would look like many.
-    const apart = all.findIndex(({expectation}) => expectation === OTHER_REVISION);
-    const own = apart < 0 ? all : all.slice(0, apart + 1);
-    const distinct = [...groupBy(own, (one) => `${signatureOf(one)} ${one.reason}`).values()].flatMap((same) =>
-      same.slice(0, 1),
-    );
-    // One reason can be accepted, so its many requests must not push another one out.
-    return distinct.filter(
-      ({reason}, at) => at < DIFFERENCES_MAX || distinct.findIndex((one) => one.reason === reason) === at,
-    );
+    const apart = all.find(({expectation}) => expectation === OTHER_REVISION);
+    if (apart === undefined) return all;
+    const isOfSameCall = (one: Finding): boolean => !isDifference(one) && one.atUs === apart.atUs;
+    const last = all.indexOf(apart);
+    return all.filter((one, at) => at <= last || (at === last + 1 && isOfSameCall(one)));
   }
 
   private compare(state: ModelState, firstIndex: number, group: readonly SeenProcess[]): Finding[] {

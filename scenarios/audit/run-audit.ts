@@ -4,9 +4,8 @@ import type {Env} from '../../base/env/env.ts';
 import type {Fiber} from '../../base/env/fiber.ts';
 import {type AuditPart, FIRST_AUDITED} from '../../cluster/steps/audit-settings.ts';
 import type {StepOf} from '../../cluster/steps/steps.ts';
-import {type Change, idsOf, isOn} from '../../server-core/release/ledger/change.ts';
-import {LEDGER} from '../../server-core/release/ledger/ledger.ts';
-import {buildOf, isSince} from '../../server-core/release/release.ts';
+import {withoutBugs} from '../../server-core/release/ledger/ledger.ts';
+import {isSince} from '../../server-core/release/release.ts';
 import {fixableBugsIn} from '../known-bugs/catalogue.ts';
 import type {Audit, AuditedCluster} from './auditor.ts';
 import {Auditor} from './auditor.ts';
@@ -35,23 +34,15 @@ const AUDITS: Readonly<Record<AuditPart, new (auditor: Auditor) => Audit>> = {
   clients: ClientAudit,
 };
 
-/** Audits expect what the ledger says about a release, its bugs included. This build has none of them. */
-function withoutBugs(release: string): string {
-  const changes = Object.values(LEDGER).flatMap((table): Change[] => Object.values(table));
-  const bugs = changes.filter((change) => change.bugIn !== undefined && isOn(change, release));
-  // The ledger lists the fixes of some known bugs as new behaviour.
-  return buildOf(release, [
-    ...new Set([...bugs.flatMap((bug) => idsOf(bug).slice(0, 1)), ...fixableBugsIn([release])]),
-  ]);
-}
-
 /** Audits one part of the API while all other clients pause. Returns the first wrong result; undefined: there was none. */
 export function* runAudit(
   env: Env,
   {part, rounds, only}: StepOf<'audit'>,
   cluster: AuditedCluster,
 ): Fiber<WrongResult | undefined> {
-  const expected = cluster.recorder.hasExemptions ? cluster.release : withoutBugs(cluster.release);
+  // Audits expect what the ledger says about a release, its bugs included. It lists the fixes of some known bugs as new behaviour.
+  const {release, recorder} = cluster;
+  const expected = recorder.hasExemptions ? release : withoutBugs(release, fixableBugsIn([release]));
   const random = env.random.stream(`audit of ${part} in ${cluster.release}`);
   const parts = new Parts(random, only, cluster.transcript?.newAudit());
   const auditor = new Auditor(env, parts, {...cluster, release: expected});

@@ -29,8 +29,10 @@ test.runIf(real.has('3.5.16'))('3.5.16 equals the model, but not one that forget
   try {
     const differing = seeds.map(run);
     expect(differing.flatMap(({differences = []}) => differences.map(({rule}) => rule))).toContain('response-differs');
-    // The comparison changes neither the run nor its verdict.
-    expect(differing.map(({verdict, digest}) => [verdict, digest])).toEqual(records.map(({digest}) => ['ok', digest]));
+    // The comparison does not change the run, and the other checks do not trust a model that has gone wrong.
+    expect(differing.map(({digest}) => digest)).toEqual(records.map(({digest}) => digest));
+    const checks = differing.flatMap(({findings}) => findings.map(({check}) => check));
+    expect(new Set(checks)).toEqual(new Set(['api-reference']));
   } finally {
     revoke.mockRestore();
   }

@@ -113,6 +113,12 @@ export const CLIENT_CHECKS = {
     'etcd documentation, "API reference"',
     {harm: 'wrong-answer', group: 'api', shows: []},
   ),
+  'api-reference': other(
+    'A response *contradicts the committed entries*',
+    'a request has the result that the API describes for the state in which it is executed',
+    'etcd documentation, "API reference"',
+    {needs: 'functions', group: 'api', isBroad: true, independent: 'violation'},
+  ),
   login: auth(
     'A login was answered in a *wrong way*',
     'a login succeeds with the right password, and only with it; its token is valid until it ends',

@@ -1,6 +1,7 @@
 // server-core/release/ledger/ledger.ts: all changes of etcd from 3.0.0 on, by the part of the server. docs/releases.json is made from it.
+import {buildOf} from '../release.ts';
 import {AUTH_CHANGES} from './auth.ts';
-import type {Changes} from './change.ts';
+import {type Change, type Changes, idsOf, isOn} from './change.ts';
 import {CLIENT_CHANGES} from './client.ts';
 import {COMPACTION_CHANGES} from './compaction.ts';
 import {CORRUPTION_CHANGES} from './corruption.ts';
@@ -48,3 +49,10 @@ export const LEDGER = Object.freeze({
 }) satisfies Readonly<Record<string, Changes>>;
 
 export type Part = keyof typeof LEDGER;
+
+/** The build of a release that has none of its bugs, and these fixes too. */
+export function withoutBugs(release: string, fixes: readonly string[] = []): string {
+  const changes = Object.values(LEDGER).flatMap((table): Change[] => Object.values(table));
+  const bugs = changes.filter((change) => change.bugIn !== undefined && isOn(change, release));
+  return buildOf(release, [...new Set([...bugs.flatMap((bug) => idsOf(bug).slice(0, 1)), ...fixes])]);
+}

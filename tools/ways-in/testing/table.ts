@@ -63,6 +63,12 @@ export const TABLE: Readonly<Record<RuleName, Row>> = {
   'events-differ': rowsOf(WATCHES, {needs: 'binary'})(
     at(ALL, 6, (response) => [{...response, events: response.events.map((one) => ({...one, type: 'delete'}))}]),
   ),
+  ...because('it has the evidence of the two rules above, and yields to the other checks that these changes break', [
+    'request-not-rejected',
+    'request-wrongly-rejected',
+    'response-against-api',
+    'events-against-api',
+  ]),
   ...because('it is about the process and the database of a member', ['start-hangs', 'stored-state-differs']),
 
   'kind-never-succeeds': rowsOf(TRANSACTIONS, {except: {cases: SAYS_ITSELF, 'served clients': SAYS_ITSELF}})(
