@@ -8,7 +8,8 @@ import type {GuestCommand} from '../port.ts';
 
 const OWN_FLAGS: Readonly<Record<IntermediaryName, Readonly<Record<string, string>>>> = {
   clientv3: {},
-  'grpc-proxy': {},
+  // The proxy checks its own health at this address. That of 3.6.18 exits if nothing answers there.
+  'grpc-proxy': {'advertise-client-url': `127.0.0.1:${CLIENT_PORT}`},
   // By default, a member that has once refused a connection gets none for a minute, which is longer than most runs.
   gateway: {'retry-delay': '200ms'},
 };

@@ -166,6 +166,10 @@ describe.skipIf(build === undefined)('requests through a client or proxy of etcd
     expect(listed(record).at(-1).outcome.kind).toBe('ok');
   });
 
+  it('tells grpc-proxy where it listens, without which that of 3.6.18 exits after five seconds', () => {
+    expect(run({program: 'grpc-proxy'}, [put('1')], {safetyUs: 7_000_000, of: older}).findings).toEqual([]);
+  });
+
   it('reports a proxy that exits and never serves, and judges the members all the same', () => {
     const record = run({program: 'gateway', flags: {'listen-addr': 'nowhere'}}, [put('1')]);
     expect(record.findings.map(({rule, program}) => [rule, program])).toEqual([
