@@ -6,6 +6,7 @@ import {findBuilds} from '../../../cluster/binary/find-builds.ts';
 import {buildOverride} from '../../../history/overrides.ts';
 import {parsePlan} from '../../plan/plan.ts';
 import {planOf} from '../../run-scenario.ts';
+import {optionsBeyondModel} from './settings.ts';
 import {thresholdsIn} from './thresholds.ts';
 
 const path = findCurrentBinaries().get('3.7.5');
@@ -28,6 +29,14 @@ describe.runIf(path)('the search on a binary', () => {
     const calls = plans.flatMap(({requests = []}) => requests.flatMap((group) => group.calls));
     const listeners = new Set(calls.flatMap((call) => (call.op === 'connect' ? call.listener : [])));
     expect([...listeners]).toEqual(expect.arrayContaining(['client', 'peer', 'metrics']));
+  });
+
+  test('takes a setting of 3.6 as its feature gate, and not also as its old flag', () => {
+    const folder = findCurrentBinaries().get('3.6.18');
+    const options = optionsBeyondModel('3.6.18', findBuilds([{path: folder, place: folder}])['3.6.18']);
+    expect(options.filter((one) => /txn-?mode/i.test(Object.entries(one).join()))).toEqual([
+      {'feature-gates': 'TxnModeWriteWithSharedBuffer=false'},
+    ]);
   });
 
   test('adds voters while one is down only if etcd allows that', () => {

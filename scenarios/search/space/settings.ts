@@ -7,6 +7,7 @@ import {locateBuild, supervisedOutput} from '../../../cluster/binary/build-file.
 import {JWT_FLAG} from '../../../cluster/setup/token-key.ts';
 import {splitUnsimulated} from '../../../cluster/setup/unsimulated-flags.ts';
 import type {Build} from '../../../history/overrides.ts';
+import {gateOfOldFlag} from '../../../server-core/release/feature-gates.ts';
 import {IGNORED_FLAGS} from '../../../server-core/release/flags.ts';
 import type {Flags} from '../../../server-core/server/qualify-flags.ts';
 import {tableOf} from '../../../sim/linux/executable/go-table.ts';
@@ -101,8 +102,11 @@ export const otherValuesOf = ({of, name, byDefault, description}: Described): Op
 
 /** Those with which members still serve the clients of an experiment. */
 function optionsOfMembers(all: readonly Described[]): Option[] {
-  const hasNewName = (name: string): boolean =>
-    name.startsWith('experimental-') && all.some((one) => one.name === name.replace('experimental-', ''));
+  // etcd rejects a setting that is given under both names.
+  const hasNewName = (name: string): boolean => {
+    const newName = gateOfOldFlag(name)?.name ?? name.replace('experimental-', '');
+    return newName !== name && all.some((one) => one.name === newName);
+  };
   return all
     .filter(({of, name}) => of === 'gate' || !(LEFT_ALONE.test(name) || hasNewName(name)))
     .flatMap(otherValuesOf);
