@@ -3,6 +3,7 @@ import type {Fiber} from '../../base/env/fiber.ts';
 import {groupBy} from '../../base/group-by.ts';
 import {plainFunctionName} from '../../history/findings/crash-site.ts';
 import {PAGES_PORT} from '../../server-core/server/listeners.ts';
+import type {Opened} from '../../sim/inspection.ts';
 import {goroutinesText, isOfEtcd, placeOf, stackText} from '../evidence/go-stacks.ts';
 import {collectGarbage} from '../experiments/garbage.ts';
 import {CLIENT_PORT} from '../members/member-program.ts';
@@ -30,8 +31,15 @@ function goroutinesOf({inspection}: Examined): Holding[] {
   }));
 }
 
+/** A member has its database, the segments of its WAL and a spare one. */
+export const isSurplus = (file: Opened, all: readonly Opened[]): boolean =>
+  file.isOrphan || all.some((other) => other !== file && other.kind === 'file' && other.name === file.name);
+
 function descriptorsOf({inspection}: Examined): Holding[] {
-  const known = inspection.opened().filter(({stack}) => stack.length > 0);
+  const opened = inspection.opened();
+  // A member locks each segment until a snapshot, and an action can fill a small one.
+  const isSegment = (one: Opened): boolean => one.name.endsWith('.wal') && !isSurplus(one, opened);
+  const known = opened.filter((one) => one.stack.length > 0 && !isSegment(one));
   return [...groupBy(known, ({kind, stack}) => `${kind} ${placeOf(stack)}`).values()].flatMap(([first, ...others]) =>
     first === undefined
       ? []

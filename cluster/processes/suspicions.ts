@@ -2,10 +2,10 @@
 // says what is usual, so this is generous: only the repetition of the actions decides.
 import type {Fiber} from '../../base/env/fiber.ts';
 import {groupBy} from '../../base/group-by.ts';
-import type {Goroutine, Opened} from '../../sim/inspection.ts';
+import type {Goroutine} from '../../sim/inspection.ts';
 import {isOfEtcd} from '../evidence/go-stacks.ts';
 import type {Action, ActionLog, Period} from './action-log.ts';
-import {gaugesOf} from './holdings.ts';
+import {gaugesOf, isSurplus} from './holdings.ts';
 import type {Examined, ProcessSite} from './site.ts';
 
 /** These libraries start a few goroutines for each connection, and end them with it. */
@@ -32,10 +32,6 @@ const keepsLeasesAlive = (goroutine: Goroutine): boolean =>
 /** The driver has a client for each member and user. */
 const marksClientWithSession = (goroutine: Goroutine): boolean =>
   goroutine.stack().some(({name}) => name.endsWith('(*lessor).deadlineLoop'));
-
-/** A member has its database, the segments of its WAL and a spare one. */
-const isSurplus = (file: Opened, all: readonly Opened[]): boolean =>
-  file.isOrphan || all.some((other) => other !== file && other.kind === 'file' && other.name === file.name);
 
 /** Of each kind of which it has more than at first, the newest that an action can have created. */
 function goroutineBirths(process: Examined, log: ActionLog): Period[] {
