@@ -1,6 +1,5 @@
 // scenarios/run-scenario.ts: from a scenario and a seed to a run record: draws the plan, changes it as the user wants, runs it.
 
-import type * as fc from 'fast-check';
 import {hashText} from '../base/digest.ts';
 import {InputError, OptionError} from '../base/input-error.ts';
 import {hasUsers} from '../cluster/traffic/users.ts';
@@ -58,10 +57,8 @@ export function planOf(
   const seedOfPlan = hashText(`${scenario.name}:${seed}`);
   const exemptions = !hasNoExemptions(rest);
   const draw = (from: DrawChoice) => {
-    const drawn = drawPlan(
-      arbitraryOf(scenario, scenario.isComplete === true ? {...from, turn: seed, engine, exemptions, through} : from),
-      seedOfPlan,
-    );
+    const ofComplete = scenario.isComplete === true ? {engine, exemptions, through} : {};
+    const drawn = drawPlan(scenario.plansFor({...from, turn: seed, ...ofComplete}), seedOfPlan);
     if (clientOf(engine) !== undefined)
       return applyOverrides(besideProgram(withOwnClients(drawn)), rest, undefined, prepare);
     const busy = scenario.hasPlainTraffic === true ? withOwnClients(drawn) : withWorkloads(drawn, seedOfPlan);
@@ -112,10 +109,6 @@ const besideProgram = ({traffic, requests: _, ...plan}: Plan): Plan => ({
   ...plan,
   traffic: {...traffic, weights: {...traffic.weights, get: Math.max(1, traffic.weights.get), deleteRange: 0}},
 });
-
-function arbitraryOf(scenario: Scenario, choice: DrawChoice): fc.Arbitrary<Plan> {
-  return Object.keys(choice).length === 0 ? scenario.plans : scenario.plansFor(choice);
-}
 
 /**
  * Without --release and --path, a run on real binaries goes up through the given ones, or down if it is a downgrade. A

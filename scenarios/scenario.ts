@@ -22,9 +22,7 @@ export interface Scenario {
   readonly summary: string;
   /** One sentence: what must hold nevertheless. */
   readonly promise: string;
-  /** The plans of the scenario where the user fixed nothing. */
-  readonly plans: fc.Arbitrary<Plan>;
-  /** The same with what the user fixed. Throws InputError for a choice that the scenario cannot take. */
+  /** Its plans, with what the user fixed. Throws InputError for a choice that the scenario cannot take. */
   readonly plansFor: (choice: DrawChoice) => fc.Arbitrary<Plan>;
   /** Clients use only keys, leases and watches, so that everything else is known. */
   readonly hasPlainTraffic?: boolean;
@@ -55,7 +53,7 @@ export interface DrawChoice {
   readonly path?: readonly string[] | undefined;
   /** What the cluster has been through before, as in `--history promoted-learner`. */
   readonly history?: string | undefined;
-  /** The seed of the run, for a complete scenario whose stories take turns. */
+  /** The seed of the run, for what consecutive runs choose in turn. */
   readonly turn?: number | undefined;
   /** For a complete scenario that draws only what the engine can do. Absent: the model. */
   readonly engine?: Engine | undefined;
@@ -66,8 +64,7 @@ export interface DrawChoice {
 }
 
 /** Makes a scenario from its definition. */
-export const scenario = (definition: Omit<Scenario, 'plans'>): Scenario =>
-  Object.freeze({...definition, plans: definition.plansFor({})});
+export const scenario = (definition: Scenario): Scenario => Object.freeze(definition);
 
 /** Returns the scenario of that name. Throws an InputError with the nearest names. */
 export function findScenario(scenarios: readonly Scenario[], name: string): Scenario {

@@ -16,9 +16,9 @@ import {drawPlan} from './search/draw.ts';
 
 describe('plans', () => {
   test.each(SCENARIOS.map(({name}) => name))('%s: a seed draws one valid plan, other seeds draw others', (name) => {
-    const {plansFor, plans: common, isComplete} = findScenario(SCENARIOS, name);
+    const {plansFor} = findScenario(SCENARIOS, name);
     const texts = Array.from({length: 50}, (_, seed) => {
-      const plans = isComplete === true ? plansFor({turn: seed}) : common;
+      const plans = plansFor({turn: seed});
       const plan = drawPlan(plans, seed);
       expect(planSchema.parse(JSON.parse(JSON.stringify(plan)))).toEqual(plan);
       expect(drawPlan(plans, seed)).toEqual(plan);
@@ -29,7 +29,7 @@ describe('plans', () => {
   });
 
   test('the swarm draws every kind of fault in some seed, except for those of files, names, logs, functions and programs, and leaves each out in some', () => {
-    const {plans} = findScenario(SCENARIOS, 'swarm');
+    const plans = findScenario(SCENARIOS, 'swarm').plansFor({});
     const kinds = Array.from({length: 300}, (_, seed) => new Set(drawPlan(plans, seed).faults.map(({kind}) => kind)));
     const all = new Set(kinds.flatMap((set) => [...set]));
     const known = planSchema.shape.faults.unwrap().element.options.map(({shape}) => shape.kind.value);

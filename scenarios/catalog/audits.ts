@@ -20,6 +20,7 @@ import {releasesOf} from '../plan/plan-schema.ts';
 import type {Scenario} from '../scenario.ts';
 import {scenario} from '../scenario.ts';
 import {forReleases} from '../search/draw-flags.ts';
+import {inTurn} from '../turns.ts';
 
 const RELEASES = newestFrom('3.3');
 const OLD_RELEASES = ['3.0.17', '3.1.20', '3.2.32'];
@@ -126,12 +127,13 @@ function checkPath(name: string, path: readonly string[], first: string): void {
 }
 
 /** Good links and disks, and one more client, which pauses during the audit. */
-function healthy(plan: Plan, part: AuditPart): fc.Arbitrary<Plan> {
+function healthy(plan: Plan, part: AuditPart, turn: number | undefined): fc.Arbitrary<Plan> {
   const releases = releasesOf(plan);
   // Most runs of these releases would end with #13172, which has a case of its own.
   const losesTokens = part === 'users' && releases.some((one) => switchesOf(TOKEN_CHANGES, one).snapshotStopsTokens);
+  const lines = AUDITED[part].flags(releases);
   const drawn = {
-    line: fc.constantFrom(...AUDITED[part].flags(releases)),
+    line: turn === undefined ? fc.constantFrom(...lines) : fc.constant(inTurn(turn, lines)),
     snapshotCount: fc.constantFrom(10_000, ...(losesTokens ? [] : [10, 60])),
   };
   return fc.noBias(fc.record(drawn)).map(({line, snapshotCount}) => {
@@ -165,7 +167,7 @@ function auditOf(part: AuditPart): Scenario {
     summary: `the only client of a healthy cluster ${AUDITED[part].summary}; members restart in between`,
     promise: AUDITED[part].promise,
     hasPlainTraffic: true,
-    plansFor: (choice) => lifeArbitrary(parts, choice).chain((plan) => healthy(plan, part)),
+    plansFor: (choice) => lifeArbitrary(parts, choice).chain((plan) => healthy(plan, part, choice.turn)),
   });
 }
 

@@ -13,6 +13,7 @@ import {scenario} from '../scenario.ts';
 import type {Named} from '../search/draw.ts';
 import {between, planArbitrary, trafficArbitrary, watcherCount} from '../search/draw.ts';
 import {singleFault} from '../search/steady-faults.ts';
+import {numberInTurn} from '../turns.ts';
 import {checkPast, histories, pastOf} from './histories.ts';
 import type {RollingOptions} from './paths.ts';
 
@@ -85,7 +86,7 @@ export const lifeScenario = ({name, summary, promise, ...parts}: Named & Omit<Li
 /** Plans of a scenario with a path of releases; what the user did not fix is drawn. */
 export function lifeArbitrary(parts: LifeParts, choice: DrawChoice): fc.Arbitrary<Plan> {
   const {scenario, memberCounts, isCalm = () => false} = parts;
-  const {history, memberCount, safetyUs} = choice;
+  const {history, memberCount, safetyUs, turn} = choice;
   const path = pathOf(parts, choice);
   if (path !== undefined) {
     checkPath(parts, path, choice.release === undefined ? '--path' : '--release');
@@ -113,7 +114,7 @@ export function lifeArbitrary(parts: LifeParts, choice: DrawChoice): fc.Arbitrar
         how: fc.constantFrom<('stop' | 'kill')[]>('stop', 'stop', 'kill'),
         leaderLast: fc.boolean(),
         downUs: fc.constantFrom(0, 0, 1 * SECOND_US, 5 * SECOND_US),
-        lot: between(0, 99),
+        lot: turn === undefined ? between(0, 99) : fc.constant(numberInTurn(turn, 100)),
       }),
     )
     .map((drawn) => planOfLife(parts, drawn));

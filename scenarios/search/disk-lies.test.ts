@@ -8,7 +8,7 @@ import {findScenario} from '../scenario.ts';
 import {drawPlan} from './draw.ts';
 
 const membersWithLies = (name: string, seed: number) => {
-  const plan = drawPlan(findScenario(ALL_SCENARIOS, name).plans, seed);
+  const plan = drawPlan(findScenario(ALL_SCENARIOS, name).plansFor({}), seed);
   const named = plan.faults.flatMap(({target}) => (target.who === 'named' ? target.names : []));
   return {lying: new Set(named).size, memberCount: plan.cluster.memberCount};
 };
