@@ -15,6 +15,7 @@ import * as errors from '../../server-core/rpctypes/errors.ts';
 import {ruleBrokenBy} from './documented.ts';
 import {EXPECTATIONS, type Expectation, keyOfProposal, keysOfEntry} from './expectations.ts';
 import {firstDifference, kindOfField, type Mismatch, mismatch} from './first-difference.ts';
+import {contradictedFlag} from './flag-promises.ts';
 import type {Executed, ModelState} from './model-state.ts';
 import type {Progress, SeenCall} from './seen-calls.ts';
 
@@ -71,6 +72,8 @@ const revisionIn = (response: object): number | undefined =>
 const outcomeOf = (answer: Answer<object>): string =>
   answer.kind === 'ok' ? 'success' : `${answer.code}: ${answer.message}`;
 
+const shortMethod = (method: string): string => method.replace(/^.*\./, '');
+
 const withoutHeader = ({header: _header, ...rest}: {readonly header?: unknown}): object => rest;
 
 /** The field of a difference in which a side has an error. */
@@ -115,7 +118,12 @@ export class ResponseComparison {
   }
 
   private add(member: string, call: SeenCall): void {
-    const {method, token, answer} = call;
+    const {method, token, answer, atUs} = call;
+    const contradicted = contradictedFlag(call, this.state.config);
+    if (contradicted !== undefined) {
+      const facts = {member, rpc: shortMethod(method), got: outcomeOf(answer), atUs};
+      this.differences.push(finding('answer-against-flag', {...facts, ...contradicted}));
+    }
     const expect = EXPECTATIONS[method];
     const user = token === undefined ? undefined : this.owners.get(token);
     if (expect === undefined || (token !== undefined && user === undefined)) return;
@@ -192,7 +200,7 @@ export class ResponseComparison {
       ...mismatch('the result', outcomeOf(answer), undefined),
       expected: 'no entry of this request, and no reason to reject it',
     };
-    const method = call.method.replace(/^.*\./, '');
+    const method = shortMethod(call.method);
     const user = this.owners.get(call.token ?? '');
     const shown = show('password' in request ? {...request, password: undefined} : withoutDefaults(request));
     const reason = reasonOf(method, found);

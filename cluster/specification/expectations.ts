@@ -11,7 +11,12 @@ import type {
   LeaseKeepAliveRequest,
   LeaseTimeToLiveRequest,
 } from '../../server-core/etcdserverpb/lease-messages.ts';
-import type {AlarmRequest, HashKvRequest} from '../../server-core/etcdserverpb/maintenance-messages.ts';
+import type {
+  AlarmRequest,
+  DowngradeRequest,
+  HashKvRequest,
+  MoveLeaderRequest,
+} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import type {TABLE_BODIES} from '../../server-core/etcdserverpb/raft-bodies.ts';
 import {
   encodeInternalRaftRequest,
@@ -35,9 +40,16 @@ import {mvccBehaviours} from '../../server-core/mvcc/behaviours.ts';
 import {knownBody} from '../../server-core/mvcc/known-fields.ts';
 import {validateDeleteRange, validatePut, validateRange, validateTxn} from '../../server-core/mvcc/validate.ts';
 import {type Answer, isRpcError, ok, type RpcError} from '../../server-core/rpctypes/error.ts';
-import {ERR_LEASE_NOT_FOUND, ERR_MEMBER_BAD_URLS} from '../../server-core/rpctypes/errors.ts';
+import {
+  ERR_BAD_LEADER_TRANSFEREE,
+  ERR_LEASE_NOT_FOUND,
+  ERR_MEMBER_BAD_URLS,
+  ERR_WRONG_DOWNGRADE_FORMAT,
+} from '../../server-core/rpctypes/errors.ts';
+import {targetRefusal} from '../../server-core/server/downgrade-api.ts';
 import {leaseAuth} from '../../server-core/server/lease-host.ts';
 import {isTxnReadOnly, isTxnSerializable} from '../../server-core/server/read-only.ts';
+import {targetVersionOf} from '../../server-core/version/decide.ts';
 import {watchBehaviours} from '../../server-core/watch/behaviours.ts';
 import {isEmptyRange} from '../../server-core/watch/watch-stream.ts';
 import type {ModelState, Proposal} from './model-state.ts';
@@ -137,6 +149,14 @@ function loginRefusal(state: ModelState, {name, password}: AuthenticateRequest):
     checked.set(key, outcome.kind === 'error' ? outcome : undefined);
   }
   return checked.get(key);
+}
+
+/** Releases differ in their answer to a cancellation without a job. The version of a restored cluster is not in its log. */
+function downgradeAnswer({cluster}: ModelState, {action, version}: DowngradeRequest): Answer<object> | undefined {
+  if ((action !== 'validate' && action !== 'enable') || cluster.version === undefined) return undefined;
+  const target = targetVersionOf(version);
+  if (target === undefined) return ERR_WRONG_DOWNGRADE_FORMAT;
+  return targetRefusal(target, cluster.version, cluster.downgrade.enabled) ?? ok({});
 }
 
 export const EXPECTATIONS: Readonly<Partial<Record<Method, Expect<never>>>> = {
@@ -261,6 +281,16 @@ export const EXPECTATIONS: Readonly<Partial<Record<Method, Expect<never>>>> = {
       return isRpcError(hashed) ? hashed : ok(hashed);
     },
     view: ({hash, compactRevision}: {hash: number; compactRevision: number}) => ({compactRevision, hash}),
+  }),
+  '/etcdserverpb.Maintenance/MoveLeader': ({targetId}: MoveLeaderRequest, state, token) => ({
+    refusal: guard(state, 'move-leader', token),
+    read: () => (state.cluster.member(targetId)?.isLearner === false ? ok({}) : ERR_BAD_LEADER_TRANSFEREE),
+    view: () => ({}),
+  }),
+  '/etcdserverpb.Maintenance/Downgrade': (request: DowngradeRequest, state, token) => ({
+    refusal: guard(state, 'downgrade', token),
+    read: () => downgradeAnswer(state, request),
+    view: () => ({}),
   }),
   '/etcdserverpb.Maintenance/Status': guarded('status'),
   '/etcdserverpb.Maintenance/Defragment': guarded('defragment'),

@@ -40,11 +40,18 @@ import {World} from '../../sim/world.ts';
 const BCRYPT_COST = 4;
 const DATABASE = '/db';
 
-/** The release, and the flags on which responses depend. */
-export type ModelSettings = Pick<
-  ServerConfigInput,
-  'tickMs' | 'electionTicks' | 'maxTxnOps' | 'maxLearners' | 'quotaBackendBytes'
-> & {readonly release: string};
+/** The flags on which responses depend. */
+export const SETTING_NAMES = [
+  'tickMs',
+  'electionTicks',
+  'maxTxnOps',
+  'maxLearners',
+  'quotaBackendBytes',
+  'maxRequestBytes',
+  'strictReconfigCheck',
+] as const;
+
+export type ModelSettings = Pick<ServerConfigInput, (typeof SETTING_NAMES)[number]> & {readonly release: string};
 
 /** What an entry asks for. A membership change has only what its client has chosen. */
 export type Proposal =

@@ -14,7 +14,14 @@ import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
 import {type Event, NO_LEASE, putRequest, rangeRequest, revisionHeader} from '../../server-core/etcdserverpb/types.ts';
 import {watchCreateRequest, watchRequest, watchResponse} from '../../server-core/etcdserverpb/watch-messages.ts';
 import {isRpcError} from '../../server-core/rpctypes/error.ts';
-import {ERR_COMPACTED, ERR_EMPTY_KEY, ERR_INVALID_SORT_OPTION, ERR_TIMEOUT} from '../../server-core/rpctypes/errors.ts';
+import {
+  ERR_COMPACTED,
+  ERR_EMPTY_KEY,
+  ERR_INVALID_SORT_OPTION,
+  ERR_REQUEST_TOO_LARGE,
+  ERR_TIMEOUT,
+  ERR_UNHEALTHY,
+} from '../../server-core/rpctypes/errors.ts';
 import {CommittedLog} from '../evidence/committed-log.ts';
 import {WrittenLog} from '../evidence/written-log.ts';
 import {tapCalls} from './seen-calls.ts';
@@ -22,10 +29,10 @@ import {Specification} from './specification.ts';
 import {storedState} from './stored-state.ts';
 
 /** One member, whose log and responses the test makes up. */
-function member(database?: Uint8Array, release = '3.6.14') {
+function member(database?: Uint8Array, release = '3.6.14', flags = {}) {
   const [written, log] = [new WrittenLog(), new CommittedLog()];
   const specification = new Specification(log);
-  const process = specification.started('m1', {release, flags: {}}, () => database);
+  const process = specification.started('m1', {release, flags}, () => database);
   let nowUs = 0;
   const tap = tapCalls(process, specification.owners, () => ++nowUs);
   const commit = (body?: RaftRequestBody): void => {
@@ -124,6 +131,32 @@ describe('a difference is a violation if the API decides', () => {
     call('/etcdserverpb.KV/Range', {...rangeRequest('a'), ...options}, response);
     expect(found()).toHaveLength(1);
     expect(violations()).toEqual(rule === undefined ? [] : [rule]);
+  });
+
+  test('the leadership goes to no stranger', () => {
+    const {call, violations} = afterTwoPuts();
+    call('/etcdserverpb.Maintenance/MoveLeader', {targetId: toId64(5)}, {header: revisionHeader(3)});
+    expect(violations()).toEqual(['request-not-rejected']);
+  });
+
+  test.each([
+    ['a large put that succeeds', 5_000, {header: revisionHeader(2), prevKv: undefined}, ['answer-against-flag']],
+    ['a large put that is rejected', 5_000, ERR_REQUEST_TOO_LARGE, []],
+    ['a small put that is rejected', 5, ERR_REQUEST_TOO_LARGE, ['answer-against-flag']],
+  ])('with --max-request-bytes, %s', (_what, size, response, rules) => {
+    const {call, violations} = member(undefined, '3.6.14', {'max-request-bytes': '4096'});
+    const entry = put('v'.repeat(size));
+    call('/etcdserverpb.KV/Put', entry.request, response, isRpcError(response) ? undefined : entry);
+    expect(violations()).toEqual(rules);
+  });
+
+  test.each([
+    ['false', ['answer-against-flag']],
+    ['true', []],
+  ])('with --strict-reconfig-check=%s, a removal that is rejected as unhealthy', (value, rules) => {
+    const {call, violations} = member(undefined, '3.6.14', {'strict-reconfig-check': value});
+    call('/etcdserverpb.Cluster/MemberRemove', {id: toId64(5)}, ERR_UNHEALTHY);
+    expect(violations()).toEqual(rules);
   });
 
   test('but not if the build has the behaviour of a later release', () => {

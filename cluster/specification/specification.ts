@@ -6,7 +6,6 @@ import {must} from '../../base/assert.ts';
 import type {ByteString} from '../../base/byte-string.ts';
 import type {FileData} from '../../base/env/file-image.ts';
 import {groupBy} from '../../base/group-by.ts';
-import {InputError} from '../../base/input-error.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import {isDifference} from '../../history/findings/independent.ts';
@@ -16,14 +15,12 @@ import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {withoutBugs} from '../../server-core/release/ledger/ledger.ts';
 import {VERSION_CHANGES} from '../../server-core/release/ledger/version.ts';
 import {newestOf} from '../../server-core/release/released.ts';
-import {qualifyFlags} from '../../server-core/server/qualify-flags.ts';
 import type {CommittedLog} from '../evidence/committed-log.ts';
-import {configOfFlags} from '../setup/start-flags.ts';
-import {splitUnsimulated} from '../setup/unsimulated-flags.ts';
+import {settingsOfMember} from '../setup/member-settings.ts';
 import {compareEvents, creationOf, watchesOn} from './compare-events.ts';
 import {OTHER_REVISION, ResponseComparison} from './compare-responses.ts';
 import {kindOfField} from './first-difference.ts';
-import {type ModelSettings, type ModelState, withModel} from './model-state.ts';
+import {type ModelSettings, type ModelState, SETTING_NAMES, withModel} from './model-state.ts';
 import type {Progress, SeenCall, SeenProcess} from './seen-calls.ts';
 import {type StoredPart, type StoredState, storedDifferences, storedState} from './stored-state.ts';
 
@@ -34,6 +31,7 @@ const DIFFERENCES_MAX = 10;
  * are left out while it is over this allowance, of which it can save up one second.
  */
 const READ_BYTES_PER_SECOND = 2 * 1024 * 1024;
+const ABOUT_MEMBERS = /\.Cluster\/|\/MoveLeader$/;
 const NO_PROGRESS: Progress = {index: 0, revision: 0};
 
 interface SeenDatabase {
@@ -52,17 +50,8 @@ const firstOfEach = (all: readonly Finding[], keyOf: (one: Finding) => string): 
 const hasExactIndex = (release: string): boolean => switchesOf(VERSION_CHANGES, release).storesIndexBeforeCommits;
 
 function settingsOf(release: string, flags: Readonly<Record<string, string>>): ModelSettings {
-  try {
-    const given = configOfFlags(release, flags);
-    const outcome = qualifyFlags(release, splitUnsimulated(release, given.flags ?? {}).simulated);
-    const all = {...(outcome.kind === 'ok' ? outcome.settings : {}), ...given};
-    const names = ['tickMs', 'electionTicks', 'maxTxnOps', 'maxLearners', 'quotaBackendBytes'] as const;
-    return {release, ...Object.fromEntries(names.flatMap((name) => (name in all ? [[name, all[name]]] : [])))};
-  } catch (error) {
-    // The binary rejects such flags, too, and then answers nobody.
-    if (error instanceof InputError) return {release};
-    throw error;
-  }
+  const all = settingsOfMember(release, flags);
+  return {release, ...Object.fromEntries(SETTING_NAMES.flatMap((name) => (name in all ? [[name, all[name]]] : [])))};
 }
 
 export class Specification {
@@ -191,7 +180,7 @@ export class Specification {
       watchStreams.flatMap(watchesOn).map((watch) => [member, watch] as const),
     );
     const {comparesMembers} = this;
-    const counts = ({method}: SeenCall): boolean => comparesMembers || !method.startsWith('/etcdserverpb.Cluster/');
+    const counts = ({method}: SeenCall): boolean => comparesMembers || !ABOUT_MEMBERS.test(method);
     const responses = new ResponseComparison(state, this.owners, [
       ...group.flatMap(({member, calls}) => calls.filter(counts).map((call) => [member, call] as const)),
       ...watches.flatMap(([member, watch]) => creationOf(watch).map((call) => [member, call] as const)),

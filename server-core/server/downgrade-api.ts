@@ -31,6 +31,12 @@ export interface DowngradeApiParts {
   readonly fullHeader: () => ResponseHeader;
 }
 
+/** Why a cluster of this version does not begin a downgrade to the target. */
+export function targetRefusal(target: string, version: string, hasJob: boolean): RpcError | undefined {
+  if (target !== oneMinorBelow(version)) return ERR_INVALID_DOWNGRADE_TARGET;
+  return hasJob ? ERR_DOWNGRADE_IN_PROCESS : undefined;
+}
+
 export class DowngradeApi {
   private readonly parts: DowngradeApiParts;
 
@@ -68,8 +74,7 @@ export class DowngradeApi {
     const unconfirmed = yield* confirmRead();
     if (unconfirmed !== undefined) return unconfirmed;
     if (cluster.version === undefined) return behaviours.versionUnavailable;
-    if (target !== oneMinorBelow(cluster.version)) return ERR_INVALID_DOWNGRADE_TARGET;
-    return cluster.downgrade.enabled ? ERR_DOWNGRADE_IN_PROCESS : undefined;
+    return targetRefusal(target, cluster.version, cluster.downgrade.enabled);
   }
 
   private *enable(version: string): Fiber<RpcError | undefined> {

@@ -1,6 +1,6 @@
 // history/findings/rules/model.ts: the rules for what a binary does differently from the model of its release. Such findings are the
 // `differences` of a run, which do not change its verdict. Where etcd's documentation decides, there is a violation too.
-import {type Names, rule} from '../rule.ts';
+import {type Names, rule, withDetail} from '../rule.ts';
 
 /** `expectation` names the call or the part of the state, and the field. It has nothing that was drawn, so it groups differences. */
 type Differing = Names<'member' | 'release' | 'expectation' | 'got' | 'expected'>;
@@ -45,6 +45,14 @@ export const MODEL_RULES = {
   'request-wrongly-rejected': ofApi(
     ({member, call, got}) =>
       `${member} has rejected ${call} with ${got}, but after the committed entries it must succeed`,
+  ),
+  'answer-against-flag': withDetail(
+    rule(
+      'api-reference',
+      ({member, rpc, got, flag, value}: Names<'member' | 'rpc' | 'got' | 'flag' | 'value'>) =>
+        `${member} has answered ${rpc} with "${got}", which --${flag}=${value} does not allow for that request`,
+    ),
+    ({flag}) => `--${flag}`,
   ),
   'response-against-api': ofApi(
     ({member, call, field, got, expected}) =>

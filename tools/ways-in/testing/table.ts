@@ -69,6 +69,7 @@ export const TABLE: Readonly<Record<RuleName, Row>> = {
     'response-against-api',
     'events-against-api',
   ]),
+  ...because('it has the evidence of `response-differs`, and needs a flag that no story sets', ['answer-against-flag']),
   ...because('it is about the process and the database of a member', ['start-hangs', 'stored-state-differs']),
 
   'kind-never-succeeds': rowsOf(TRANSACTIONS, {except: {cases: SAYS_ITSELF, 'served clients': SAYS_ITSELF}})(
