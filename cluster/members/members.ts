@@ -192,6 +192,10 @@ export class Members implements FaultedMembers {
     );
   }
 
+  specOf(name: string): StartSpec {
+    return this.options.specOf(this.named(name));
+  }
+
   /** Starts all initial members. */
   startAll(): void {
     for (const member of this.all) this.start(member);

@@ -1,6 +1,7 @@
 import {describe, expect, test} from 'vitest';
 import {brokenFields, DocumentedResponses} from './documented-responses.ts';
 
+const HEADER = {clusterId: '0b', memberId: '0a', raftTerm: 2};
 const pair = (createRevision, modRevision, version) => ({key: 'a', createRevision, modRevision, version});
 
 test.each([
@@ -9,7 +10,8 @@ test.each([
   ['createRevision', 'KV/Put', {prevKv: pair(2, 3, 3)}, {prevKv: pair(2, 3, 2)}],
   ['dbSizeInUse', 'Maintenance/Status', {dbSize: 1, dbSizeInUse: 2}, {dbSize: 2, dbSizeInUse: 2}],
   ['grantedTtl', 'Lease/LeaseTimeToLive', {ttl: 1, grantedTtl: 0}, {ttl: -1, grantedTtl: 0}],
-  ['clusterId', 'KV/Put', {header: {clusterId: '00', memberId: '0a'}}, {header: {clusterId: '0b', memberId: '0a'}}],
+  ['clusterId', 'KV/Put', {header: {...HEADER, clusterId: '00'}}, {header: HEADER}],
+  ['raftTerm', 'KV/Put', {header: {...HEADER, raftTerm: 0}}, {header: HEADER}],
 ])('%s must agree with the other fields of a response to %s', (_, method, wrong, right) => {
   expect(brokenFields('m1', method, wrong).map(({rule}) => rule)).toEqual(['field-contradicts-documentation']);
   expect(brokenFields('m1', method, right)).toEqual([]);

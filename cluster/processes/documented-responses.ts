@@ -3,6 +3,7 @@
 import {objectsIn} from '../../base/nested-fields.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {ClientPayload} from '../../server-core/api/payloads.ts';
+import type {ResponseHeader} from '../../server-core/etcdserverpb/types.ts';
 import {loggedMethod} from '../evidence/record-call.ts';
 import type {ClusterPort} from '../port.ts';
 import type {PayloadTap} from '../wire/wire-network.ts';
@@ -53,21 +54,31 @@ const FIELD_RULES: readonly FieldRule[] = [
     promise: 'a lease that has time left was granted some',
     holds: (lease) => numberIn(lease, 'ttl') <= 0 || numberIn(lease, 'grantedTtl') > 0,
   },
-  {
-    methods: /./,
-    field: 'clusterId',
-    promise: 'a header names the cluster and the member that have sent the response, or neither',
-    holds: ({clusterId, memberId}) => /^0*$/.test(`${clusterId}`) === /^0*$/.test(`${memberId}`),
-  },
 ];
 
-export function brokenFields(member: string, method: string, response: object): Finding[] {
-  const rules = FIELD_RULES.filter(({methods}) => methods.test(method));
-  return objectsIn(response).flatMap((message) =>
-    rules
-      .filter((rule) => rule.field in message && !rule.holds(message))
-      .map(({field, promise}) => finding('field-contradicts-documentation', {member, method, field, promise})),
+/** Of a whole response. etcd documentation, "etcd API", "Response header". */
+const HEADER_RULE = {
+  field: 'header',
+  promise: 'its header has the ids of the cluster and of the member, and the term',
+} as const;
+
+/** A method that has no header at all is for the check `protocol`. */
+function hasIncompleteHeader({header}: {readonly header?: ResponseHeader | undefined}): boolean {
+  return (
+    header !== undefined && [header.clusterId, header.memberId, header.raftTerm].some((one) => /^0*$/.test(`${one}`))
   );
+}
+
+/** The messages of a stream are many, so only their headers are looked at. */
+export function brokenFields(member: string, method: string, response: object, isOfStream = false): Finding[] {
+  const rules = FIELD_RULES.filter(({methods}) => methods.test(method));
+  const broken = [
+    ...(hasIncompleteHeader(response) ? [HEADER_RULE] : []),
+    ...(isOfStream ? [] : objectsIn(response)).flatMap((message) =>
+      rules.filter((rule) => rule.field in message && !rule.holds(message)),
+    ),
+  ];
+  return broken.map(({field, promise}) => finding('field-contradicts-documentation', {member, method, field, promise}));
 }
 
 /** The calls that clientv3 repeats by itself after Unavailable, and only then. etcd: withRepeatable in client/v3/retry.go. */
@@ -102,7 +113,8 @@ export class DocumentedResponses {
   private judge(member: string, method: string, payload: ClientPayload): void {
     const {port, unknown} = this;
     if (payload.kind === 'reply' || payload.kind === 'message') {
-      const broken = payload.kind === 'reply' ? brokenFields(member, method, payload.response) : [];
+      const isOfStream = payload.kind === 'message';
+      const broken = brokenFields(member, method, isOfStream ? payload.message : payload.response, isOfStream);
       for (const found of broken) port.recorder.report({...found, ...port.place()});
       for (const found of unknown.get(method) ?? []) port.recorder.report(found);
       unknown.delete(method);

@@ -18,20 +18,25 @@ import {votersOf} from '../experiments/reset.ts';
 import type {Fault} from '../faults/fault-schema.ts';
 import {EXAMINER} from '../members/transcript.ts';
 import type {Host} from '../port.ts';
+import {listIn} from '../requests/known-values.ts';
 import type {PlannedRequestsOptions} from '../requests/planned-requests.ts';
 import type {PlannedCall} from '../requests/request-schema.ts';
 import {Requester} from '../requests/requester.ts';
 import type {RudeConnections} from '../requests/rude-connections.ts';
+import {settingsOfMember} from '../setup/member-settings.ts';
 import type {SimulatedCluster} from '../simulated/simulated-cluster.ts';
 import {ActionLog} from './action-log.ts';
+import {missedTasks} from './background-tasks.ts';
 import {probeBlockedLog} from './blocked-log.ts';
 import {BusyProcesses} from './busy-processes.ts';
 import {DocumentedResponses} from './documented-responses.ts';
+import {failingRoutes} from './http-routes.ts';
 import {findLeaks} from './leaks.ts';
 import {isOnPurpose, servesPeer} from './panics.ts';
-import {CALL_US, tryServices} from './services.ts';
+import {tryServices} from './services.ts';
 import {tryShutdown} from './shutdown.ts';
 import {type Examined, LONG_TIME_US, machinesOf, type ProcessSite, passLongTime, processesOf} from './site.ts';
+import {CALL_US, Use} from './use.ts';
 
 /** Of all processes together. With etcdsim's own memory, a run then stays within 2 GB. */
 const MEMORY_BYTES_MAX = 1_400 * 2 ** 20;
@@ -49,6 +54,20 @@ function* connectionsKeptOpen(site: ProcessSite, rude: RudeConnections, random: 
   if (!rude.awaitsTimeout(isPromised)) return [];
   for (let count = 0; count < TIMEOUTS_MAX && rude.awaitsTimeout(isPromised); count++) yield* passLongTime(site);
   return rude.keptOpen(LONG_TIME_US);
+}
+
+/** The wait for background tasks costs about as much as one of the situations of a run. */
+const TASKS_ONE_IN = 2;
+
+/** What one member does because of its release and its flags. */
+function* brokenSettings(site: ProcessSite, random: Random): Fiber<Finding[]> {
+  const use = new Use(site, random.pick(votersOf(site.members)), 'settings');
+  const alarms = yield* use.ask('Maintenance/Alarm', {action: 'GET'});
+  if (alarms === undefined || listIn(alarms, 'alarms').length > 0) return [];
+  const {release, flags} = site.members.specOf(use.member);
+  const settings = settingsOfMember(release, flags);
+  const ofRoutes = yield* failingRoutes(use, release, settings);
+  return random.below(TASKS_ONE_IN) > 0 ? ofRoutes : [...ofRoutes, ...(yield* missedTasks(site, use.member, settings))];
 }
 
 export interface ProcessScene extends Pick<ProcessSite, 'members' | 'nemesis' | 'intermediary'> {
@@ -177,11 +196,13 @@ export class ProcessChecks {
     this.during = 'the use of its services';
     const direct = siteWith({timeoutUs: CALL_US, intermediary: undefined});
     const services = yield* tryServices(direct);
-    direct.requester.disconnect();
     findings.push(...services.findings);
     if (!services.isComplete) leftOut.push('services');
     // A service that hangs also keeps its goroutines, and can hold up a shutdown.
-    if (findings.length > 0) return;
+    const hangs = findings.length > 0;
+    if (!hangs) findings.push(...(yield* brokenSettings(direct, random.stream('settings'))));
+    direct.requester.disconnect();
+    if (hangs) return;
     const site = siteWith({timeoutUs, intermediary});
     this.during = 'five idle minutes';
     findings.push(...(yield* connectionsKeptOpen(site, rude, random.stream('connections'))));

@@ -3,73 +3,15 @@
 import {after, type Fiber, select, sleepUs, until} from '../../base/env/fiber.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
-import {PAGES_PORT} from '../../server-core/server/listeners.ts';
 import {goroutinesText, handles, stuckGoroutines} from '../evidence/go-stacks.ts';
 import {votersOf} from '../experiments/reset.ts';
-import type {Fields} from '../generator/bindings.ts';
 import type {ProcessSite} from './site.ts';
+import {PATIENCE_US, Use} from './use.ts';
 
-/** Enough for several elections, and for each of etcd's own timeouts. */
-const PATIENCE_US = 30 * SECOND_US;
-/** A call must still be open when the patience ends, so that its goroutine can be seen. */
-export const CALL_US = 2 * PATIENCE_US;
-const RETRY_US = 200_000;
 /** Until the second caller of a lock waits. */
 const QUEUE_US = 40_000;
-/** Any other error is a decision of the service, such as a full quota. */
-const WITHOUT_ANSWER: readonly string[] = ['Unavailable', 'DeadlineExceeded', 'Canceled', 'Unknown'];
 /** No plan uses these ids. */
 const LEASES = ['7000000000001', '7000000000002'] as const;
-
-/** One use of a service of a member. */
-class Use {
-  /** The call that it waits for. */
-  rpc = '';
-  /** A call was rejected, so the rest could not be tried. */
-  isIncomplete = false;
-  readonly site: ProcessSite;
-  readonly member: string;
-  readonly key: string;
-
-  constructor(site: ProcessSite, member: string, service: string) {
-    this.site = site;
-    this.member = member;
-    this.key = `etcdsim/${service}/${member}`;
-  }
-
-  /** Undefined: it was rejected. */
-  *ask(rpc: string, request: Fields = {}): Fiber<Fields | undefined> {
-    const {requester, env} = this.site;
-    for (; ; yield* sleepUs(env.clock, RETRY_US)) {
-      this.rpc = rpc;
-      const {end, fields} = yield* requester.answer({op: 'call', rpc, request}, this.member);
-      if (end === undefined || (end.kind === 'failure' && WITHOUT_ANSWER.includes(end.error.code))) continue;
-      // An older release lacks some methods.
-      this.isIncomplete ||= end.kind === 'failure' && end.error.code !== 'Unimplemented';
-      return end.kind === 'failure' ? undefined : (fields?.() ?? {});
-    }
-  }
-
-  /** Sends a message on a new stream, and waits for a response. After `cause`, it waits for another one. */
-  *exchange(rpc: string, request: Fields, cause?: () => Fiber<Fields | undefined>): Fiber<void> {
-    const {requester, env} = this.site;
-    for (; ; yield* sleepUs(env.clock, RETRY_US)) {
-      this.rpc = rpc;
-      const stream = yield* requester.post({op: 'send', rpc, stream: 0, request}, this.member);
-      if (stream === undefined || (yield* until(stream.receive)).kind !== 'message') continue;
-      if (cause === undefined || (yield* cause()) === undefined) return;
-      this.rpc = rpc;
-      if ((yield* until(stream.receive)).kind === 'message') return;
-    }
-  }
-
-  *get(path: string): Fiber<void> {
-    const {requester, env} = this.site;
-    this.rpc = `GET ${path}`;
-    while ((yield* requester.get(path, `${this.member}:${PAGES_PORT}`))?.kind !== 'http')
-      yield* sleepUs(env.clock, RETRY_US);
-  }
-}
 
 function* handOverLock(use: Use): Fiber<void> {
   const {env} = use.site;

@@ -174,7 +174,7 @@ function write(scene: Sampler, {safetyUs}: Plan, frame: Frame, hasUsers: boolean
     else for (let count = 0; count < SITUATION_COUNT / partCount; count++) scene.next();
   }
   if (!frame.hasFixedLength) scene.finish();
-  if (frame.hasFixedLength || !oneIn(random, frame.engine.program === 'model' ? 2 : 6)) return readyUs;
+  if (frame.hasFixedLength || !oneIn(random, frame.engine.program === 'model' ? 2 : 10)) return readyUs;
   script.lead(scene.member());
   writeEpisode(scene, quietTime(scene));
   return readyUs;

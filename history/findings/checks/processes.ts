@@ -28,6 +28,11 @@ export const PROCESS_CHECKS = {
     'one connection cannot take the memory of a member, or keep a request incomplete for ever',
     'the help of --max-request-bytes; the fixes of etcd #22128 and #22132',
   ),
+  'background-tasks': ofProcess(
+    'A *background task* is not on time',
+    'a healthy member revokes leases, compacts, notifies watchers and takes snapshots when that is due',
+    'etcd documentation, "Maintenance" and "Lease API"; the help of each flag',
+  ),
   'recovered-panic': ofProcess(
     'A process *panicked* and recovered',
     'no request makes the code of etcd panic',

@@ -1,4 +1,5 @@
 // history/findings/rules/processes.ts: the rules for leaks, hangs, limits and recovered panics of real processes.
+import {SECOND_US} from '../../../base/time-units.ts';
 import {type Names, type Numbers, type Rule, rule, type Subject, withDetail, withTitle} from '../rule.ts';
 
 /** A member, or a client or proxy of etcd. */
@@ -94,6 +95,33 @@ export const PROCESS_RULES = {
       'Reads wait for a blocked log',
       ({place}) => place,
     ),
+  ),
+  'task-not-done': named(
+    rule(
+      'background-tasks',
+      ({member, task, waitedUs}: Names<'member' | 'task'> & Numbers<'waitedUs'>) =>
+        `${member} did not show ${task} in ${waitedUs / SECOND_US} s, although it was due and the cluster was healthy`,
+    ),
+    'A background task does not run',
+    ({task}) => task,
+  ),
+  'task-too-early': named(
+    rule(
+      'background-tasks',
+      ({member, task, tookUs, dueUs}: Names<'member' | 'task'> & Numbers<'tookUs' | 'dueUs'>) =>
+        `${member} showed ${task} within ${(tookUs / SECOND_US).toFixed(2)} s, but it was due after ${dueUs / SECOND_US} s`,
+    ),
+    'A background task runs too early',
+    ({task}) => task,
+  ),
+  'route-fails': named(
+    rule(
+      'api-documentation',
+      ({member, path, status}: Names<'member' | 'path'> & Numbers<'status'>) =>
+        `${member} answered ${path} with the status ${status}, although the cluster was healthy and had no alarm`,
+    ),
+    'A route of HTTP fails',
+    ({path}) => path,
   ),
   'never-at-rest': rule(
     'liveness',

@@ -2,11 +2,12 @@
 import {mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
-import {afterAll, describe, expect, test} from 'vitest';
+import {afterAll, describe, expect, test, vi} from 'vitest';
 import {findCurrentBinaries} from '../../../base/testing/outside.ts';
 import {decisionsOf} from '../../../cluster/binary/branches/decisions.ts';
 import {rememberProgram} from '../../../cluster/binary/build-file.ts';
 import {findBuilds} from '../../../cluster/binary/find-builds.ts';
+import {settingsOfMember} from '../../../cluster/setup/member-settings.ts';
 import {onBuilds, overridesFor} from '../../../history/engine.ts';
 import {planFileOverride} from '../../../history/overrides.ts';
 import {runJob} from '../../../runs/jobs/run-job.ts';
@@ -14,6 +15,8 @@ import {branchesOf} from '../../../runs/results/branches.ts';
 import {tableOf} from '../../../sim/linux/executable/go-table.ts';
 import {MutantFolder} from './mutant.ts';
 import {judge} from './trial.ts';
+
+vi.mock('../../../cluster/setup/member-settings.ts', {spy: true});
 
 const path = findCurrentBinaries().get('3.7.5');
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-mutants-'));
@@ -37,8 +40,8 @@ const PLAN = {
 
 const overridesOn = (build) => overridesFor(onBuilds({'3.7.5': build}));
 
-function runOn(build, job = {}) {
-  const overrides = [planFileOverride('plan.json', PLAN), ...overridesOn(build)];
+function runOn(build, job = {}, plan = PLAN) {
+  const overrides = [planFileOverride('plan.json', plan), ...overridesOn(build)];
   return runJob({scenario: 'test', seed: 1, overrides, twice: false, wantRecord: false, hasNoPage: true, ...job});
 }
 
@@ -84,5 +87,50 @@ describe.runIf(path)('the branches of 3.7.5', () => {
     const mutant = new MutantFolder(clean, folder).make(idAt(kind, line));
     rememberProgram(mutant.file);
     expect(judge(await runOn(mutant), await runOn(clean), []).outcome).toBe(outcome);
+  });
+
+  describe('that no response shows, are noticed after the run', () => {
+    const flags = {'auto-compaction-retention': '1s', 'watch-progress-notify-interval': '200ms'};
+    const plan = {...PLAN, checksProcesses: true, cluster: {...PLAN.cluster, snapshotCount: 5, flags}};
+
+    /** Only every second run waits for background tasks. */
+    async function findingsOn(build, cluster = plan.cluster) {
+      const found = new Set();
+      for (let seed = 1; seed <= 6; seed++) {
+        const {findings} = await runOn(build, {seed}, {...plan, cluster});
+        for (const {rule, detail} of findings) found.add(`${rule}: ${detail}`);
+      }
+      return [...found];
+    }
+
+    test('but not in the clean build', async () => {
+      expect(await findingsOn(clean)).toEqual([]);
+    });
+
+    test.each([
+      ['lessor.go', 647, 'task-not-done: the expiry of a lease'],
+      ['periodic.go', 111, 'task-not-done: the periodic compaction'],
+      ['watch.go', 564, 'task-not-done: a progress notification'],
+      ['server.go', 1229, 'task-not-done: the snapshot after --snapshot-count entries'],
+      ['health.go', 287, 'route-fails: /livez'],
+      ['serve.go', 404, 'route-fails: /v3/kv/range'],
+    ])('%s:%i', async (file, line, found) => {
+      const {id} = all.find(
+        ({place}) => place.package.startsWith('server') && place.file === file && place.line === line,
+      );
+      const mutant = new MutantFolder(clean, folder).make(id);
+      rememberProgram(mutant.file);
+      expect(await findingsOn(mutant)).toEqual([found]);
+    });
+
+    test('and so is a member that compacts long before its retention has passed', async () => {
+      vi.mocked(settingsOfMember).mockReturnValue({autoCompaction: {mode: 'periodic', retention: 2_000_000}});
+      const fast = {...plan.cluster, flags: {'auto-compaction-retention': '500ms'}};
+      try {
+        expect(await findingsOn(clean, fast)).toEqual(['task-too-early: the periodic compaction']);
+      } finally {
+        vi.mocked(settingsOfMember).mockReset();
+      }
+    });
   });
 });

@@ -1,0 +1,129 @@
+// cluster/processes/background-tasks.ts: what a member must do by itself within a time. No response is wrong if such a task
+// never runs, so each gets some work in the healthy cluster, and is then awaited.
+import {must} from '../../base/assert.ts';
+import {after, type Fiber, select, sleepUs, until} from '../../base/env/fiber.ts';
+import {SECOND_US} from '../../base/time-units.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
+import {walFolder} from '../../server-core/datadir/offline-log.ts';
+import {ERR_COMPACTED} from '../../server-core/rpctypes/errors.ts';
+import type {ServerConfigInput} from '../../server-core/server/config.ts';
+import {WalTail} from '../evidence/wal-tail.ts';
+import {type Fields, fieldsOf, textOf} from '../generator/bindings.ts';
+import {DATA_DIR} from '../members/member-program.ts';
+import {listIn} from '../requests/known-values.ts';
+import type {ProcessSite} from './site.ts';
+import {PATIENCE_US, Use} from './use.ts';
+
+/** Heartbeats make waiting expensive, so a task with a longer period is left out. */
+const PERIOD_US_MAX = 2 * SECOND_US;
+const LOOKS_PER_PERIOD = 4;
+/** The clock of a member need not be as fast as ours. */
+const EARLIEST_SHARE = 0.8;
+/** The leader revokes expired leases at a limited rate, which a run can lower. etcd: leaseRevokeRate. */
+const LEASES_MAX = 12;
+
+/** The work was done after `tookUs` at the latest. */
+interface Early {
+  readonly tookUs: number;
+  readonly dueUs: number;
+}
+
+/** Ends when the work is done, or cannot be given. */
+type Task = (use: Use, settings: Partial<ServerConfigInput>) => Fiber<Early | undefined>;
+
+const numberIn = (fields: Fields | undefined, name: string): number => Number(textOf(fields?.[name] ?? 0));
+const inHeader = (response: Fields | undefined, name: string): number => numberIn(fieldsOf(response?.['header']), name);
+
+/** `sinceUs`: before the call that has given the work. */
+function* awaitWork(use: Use, sinceUs: number, dueUs: number, isDone: () => Fiber<boolean>): Fiber<Early | undefined> {
+  const {env, port} = use.site;
+  do yield* sleepUs(env.clock, Math.ceil(dueUs / LOOKS_PER_PERIOD));
+  while (!(yield* isDone()));
+  const tookUs = port.nowUs() - sinceUs;
+  return tookUs < EARLIEST_SHARE * dueUs ? {tookUs, dueUs} : undefined;
+}
+
+function* leaseExpires(use: Use): Fiber<Early | undefined> {
+  const others = yield* use.ask('Lease/LeaseLeases');
+  if (others === undefined || listIn(others, 'leases').length > LEASES_MAX) return undefined;
+  const sinceUs = use.site.port.nowUs();
+  const granted = yield* use.ask('Lease/LeaseGrant', {TTL: 1});
+  const dueUs = numberIn(granted, 'TTL') * SECOND_US;
+  if (granted === undefined || dueUs > PERIOD_US_MAX) return undefined;
+  if ((yield* use.ask('KV/Put', {key: use.key, lease: textOf(granted['ID'])})) === undefined) return undefined;
+  return yield* awaitWork(use, sinceUs, dueUs, function* () {
+    const read = yield* use.ask('KV/Range', {key: use.key});
+    return read !== undefined && numberIn(read, 'count') === 0;
+  });
+}
+
+const historyIsCompacted: Task = function* (use, {autoCompaction}) {
+  if (autoCompaction?.mode !== 'periodic' || autoCompaction.retention > PERIOD_US_MAX) return undefined;
+  // A compaction keeps its own revision, so the first put is lost only with a revision that is as new as the second.
+  const sinceUs = use.site.port.nowUs();
+  const first = yield* use.ask('KV/Put', {key: use.key});
+  if (first === undefined || (yield* use.ask('KV/Put', {key: use.key})) === undefined) return undefined;
+  return yield* awaitWork(use, sinceUs, autoCompaction.retention, function* () {
+    yield* use.ask('KV/Range', {key: use.key, revision: inHeader(first, 'revision')});
+    return use.error === ERR_COMPACTED.message;
+  });
+};
+
+const progressIsNotified: Task = function* ({site, member, key}, {watchProgressNotifyUs = 0}) {
+  if (watchProgressNotifyUs === 0 || watchProgressNotifyUs > PERIOD_US_MAX) return undefined;
+  const request = {create_request: {key, progress_notify: true}};
+  const stream = yield* site.requester.post({op: 'send', rpc: 'Watch/Watch', stream: 1, request}, member);
+  if (stream === undefined) return undefined;
+  const created = yield* until(stream.receive);
+  const isRejected = created.kind !== 'message' || ('canceled' in created.message && created.message.canceled === true);
+  if (!isRejected) yield* until(stream.receive);
+  return undefined;
+};
+
+const snapshotIsTaken: Task = function* (use, {snapshotCount}) {
+  const {port, env} = use.site;
+  const index = numberIn(yield* use.ask('Maintenance/Status'), 'raftIndex');
+  if (snapshotCount === undefined || snapshotCount === 0 || index <= snapshotCount) return undefined;
+  const {disk} = must(port.machines, 'the clock is virtual').machine(use.member);
+  for (; ; yield* sleepUs(env.clock, SECOND_US)) {
+    const records = new WalTail(disk, walFolder(DATA_DIR)).readAll();
+    // The reading ends at a record that a fault has damaged.
+    const isWhole = records.some((one) => one.kind === 'entry' && one.entry.index >= index);
+    const isTaken = records.some((one) => one.kind === 'snapshot' && one.snapshot.index >= index - snapshotCount);
+    if (isTaken || !isWhole) return undefined;
+  }
+};
+
+const TASKS: Readonly<Record<string, Task>> = {
+  'the expiry of a lease': leaseExpires,
+  'the periodic compaction': historyIsCompacted,
+  'a progress notification': progressIsNotified,
+  'the snapshot after --snapshot-count entries': snapshotIsTaken,
+};
+
+/** The cluster must have no alarm. All tasks are awaited at once. */
+export function* missedTasks(
+  site: ProcessSite,
+  member: string,
+  settings: Partial<ServerConfigInput>,
+): Fiber<Finding[]> {
+  const {env} = site;
+  const findings: Finding[] = [];
+  const asker = new Use(site, member, 'term');
+  function* term(): Fiber<number> {
+    return inHeader(yield* asker.ask('KV/Range', {key: asker.key}), 'raft_term');
+  }
+  function* watch(task: string, run: Task): Fiber<void> {
+    const early = yield* run(new Use(site, member, task), settings);
+    if (early !== undefined) findings.push(finding('task-too-early', {member, task, ...early}));
+  }
+  const termBefore = yield* term();
+  const late = after(env.clock, PATIENCE_US);
+  const started = Object.entries(TASKS).map(([task, run]) => ({task, fiber: env.spawn(task, watch(task, run))}));
+  for (const {fiber} of started) yield* select(env, {ended: fiber.ended, late});
+  const missed = started.filter(({fiber}) => !fiber.ended.ready());
+  for (const {fiber} of missed) fiber.cancel();
+  // A new leader begins the time of each lease again.
+  if (missed.length === 0 || (yield* term()) !== termBefore) return findings;
+  return [...findings, ...missed.map(({task}) => finding('task-not-done', {member, task, waitedUs: PATIENCE_US}))];
+}
