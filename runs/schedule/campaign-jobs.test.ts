@@ -2,6 +2,7 @@ import {mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
+import {apiCallsOf} from '../../cluster/requests/request-schema.ts';
 import {buildOverride} from '../../history/overrides.ts';
 import {releasesOf} from '../../scenarios/plan/plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
@@ -75,7 +76,9 @@ test('most runs of the search go through a changed package of the client, and ha
   });
   const jobOf = jobsWithFolders(spec, {out: 'out', local: {}, stored: []});
   const plans = [1, 2, 3, 4, 5, 6, 7].map((seed) => planOf('search', jobOf({scenario: 'search', seed})));
-  expect(plans.map(({through}) => through.flags.package)).toEqual(Array(7).fill('leasing'));
+  // That package has no users, and a random request can enable authentication.
+  const withoutUsers = plans.filter(({requests}) => apiCallsOf(requests).every(({rpc}) => rpc !== 'Auth/AuthEnable'));
+  expect(new Set(withoutUsers.map(({through}) => through.flags.package))).toEqual(new Set(['leasing']));
   const stalls = plans.flatMap(({faults}) => faults.filter(({at}) => at === 'lines'));
   expect(stalls).toMatchObject(Array(3).fill({lines: ['kv.go:7'], target: {who: 'replica'}}));
 });

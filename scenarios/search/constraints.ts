@@ -2,7 +2,7 @@
 // A plan that a user writes is not limited by it.
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import {GENERATED_ROOT} from '../../cluster/generator/auth.ts';
-import {type Fields, fieldsOf} from '../../cluster/generator/bindings.ts';
+import {type Fields, fieldsOf, textOf} from '../../cluster/generator/bindings.ts';
 import type {Plain} from '../../cluster/generator/codec.ts';
 import {featuresOf} from '../../cluster/generator/features.ts';
 import {type ApiCall, apiCallsOf, isApiCall, type PlannedCall} from '../../cluster/requests/request-schema.ts';
@@ -13,6 +13,7 @@ import type {TrafficName} from '../../history/left-out.ts';
 import {mvccBehaviours} from '../../server-core/mvcc/behaviours.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {MEMBERSHIP_CHANGES} from '../../server-core/release/ledger/membership.ts';
+import {oneMinorBelow, targetVersionOf} from '../../server-core/version/decide.ts';
 import {type Plan, releasesOf} from '../plan/plan-schema.ts';
 import {losesPageCache} from './draw-flags.ts';
 
@@ -110,9 +111,13 @@ export const CONSTRAINTS: readonly Constraint[] = [
     },
   },
   {
-    what: 'a request that enables a downgrade',
+    what: 'a request that enables a downgrade to a version that etcd accepts',
     why: 'the members would have to get the older release; rolling-downgrade does that',
-    call: without(/Downgrade$/, ({action}) => action === 'ENABLE'),
+    call: (call, {action, version}, {releases}) => {
+      if (call.rpc !== 'Maintenance/Downgrade' || action !== 'ENABLE') return call;
+      const target = targetVersionOf(textOf(version ?? ''));
+      return releases.some((release) => target === oneMinorBelow(release)) ? undefined : call;
+    },
   },
   {
     what: 'changes of members, alarms and downgrades by requests, during steps',

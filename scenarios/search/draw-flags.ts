@@ -54,6 +54,11 @@ const CHOICES: Readonly<Record<string, FlagChoice>> = {
     values: flag('max-request-bytes', '50000', '3000000'),
     fits: ({traffic}) => traffic.valueSizeBytes <= 1_000,
   },
+  'no quota': {
+    values: flag('quota-backend-bytes', '-1'),
+    oneIn: 12,
+    fits: ({subset, traffic}) => subset !== undefined && traffic.workloads.quotaFillers === undefined,
+  },
   'auto-compaction': {
     values: [
       {'auto-compaction-mode': 'periodic', 'auto-compaction-retention': '1s'},

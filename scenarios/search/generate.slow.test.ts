@@ -58,11 +58,11 @@ describe('over many seeds', () => {
     expect(Object.keys(RPCS).filter((path) => !sent.has(path))).toEqual([]);
   });
 
-  test('every field and every value of an enum is sent, but for what the constraints forbid', () => {
+  test('every field and every value of an enum is sent', () => {
     const [found, declared] = [new Set(), new Set()];
     for (const {rpc, request = {}} of calls) fieldsIn(codec.rpc(rpc).requestType, request, found);
     for (const name of codec.names) declaredIn(codec.rpc(name).requestType, declared);
-    expect([...declared].filter((name) => !found.has(name))).toEqual(['DowngradeRequest.action=ENABLE']);
+    expect([...declared].filter((name) => !found.has(name))).toEqual([]);
   });
 
   test('every user sends requests', () => {
@@ -140,6 +140,12 @@ describe('constraints', () => {
     const remove = (ID) => ({op: 'call', rpc: 'Cluster/MemberRemove', request: {ID}});
     expect(allowed(remove({$: 'member', index: 1}))).toBeUndefined();
     expect(allowed(remove(5))).toEqual(remove(5));
+  });
+
+  test('a downgrade is enabled only with a target that etcd must reject', () => {
+    const enable = (version) => ({op: 'call', rpc: 'Maintenance/Downgrade', request: {action: 'ENABLE', version}});
+    const sent = ['3.6', '3.6.4', '3.5.0', '3.7.0', ''].filter((version) => allowed(enable(version)) !== undefined);
+    expect(sent).toEqual(['3.5.0', '3.7.0', '']);
   });
 
   test('a known bug is avoided only in its releases, and not without exemptions', () => {

@@ -3,7 +3,7 @@
 import {DEFAULTS} from '../../../base/defaults.ts';
 import type {Random} from '../../../base/random.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
-import {JWT_FLAG, JWT_FLAGS} from '../../../cluster/setup/token-key.ts';
+import {JWT_FLAG, JWT_FLAGS, JWT_PAIR_FLAGS} from '../../../cluster/setup/token-key.ts';
 import type {WorkloadName} from '../../../cluster/traffic/traffic-schema.ts';
 import {type Engine, offers} from '../../../history/engine.ts';
 import {switchesOf} from '../../../server-core/release/ledger/change.ts';
@@ -33,6 +33,8 @@ const WORKLOADS: readonly (readonly [WorkloadName, number])[] = [
   ['quotaFillers', 10],
 ];
 
+const OTHER_JWT_FLAGS = [...JWT_FLAGS, JWT_PAIR_FLAGS.rsa, JWT_PAIR_FLAGS.ec];
+
 function flagsOf({releases, entries, hasUsers}: Wishes, random: Random): Flags {
   const wished = new Map(entries.flatMap(({flags = {}}) => Object.entries(flags)));
   // A large store crosses the default, and would need thousands of small batches.
@@ -42,7 +44,7 @@ function flagsOf({releases, entries, hasUsers}: Wishes, random: Random): Flags {
     ...[...wished].flatMap(([name, values]) => (oneIn(random, 6) ? [] : [{[name]: random.pick(values)}])),
     ...(oneIn(random, 3) ? [{'backend-batch-interval': random.pick(['10ms', '1s'])}] : []),
     ...(hasUsers && canSign && oneIn(random, 2)
-      ? [{'auth-token': oneIn(random, 8) ? random.pick(JWT_FLAGS) : JWT_FLAG}]
+      ? [{'auth-token': oneIn(random, 8) ? random.pick(OTHER_JWT_FLAGS) : JWT_FLAG}]
       : []),
     ...(hasUsers && oneIn(random, 4) ? [{'auth-token-ttl': '1'}] : []),
   ];

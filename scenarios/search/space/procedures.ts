@@ -73,7 +73,8 @@ export const PROCEDURES = {
     leave: ({member}) => steps({kind: 'update-peer-url', member}),
   },
   'cancelled downgrade': {
-    percent: 10,
+    // With one binary, nothing else executes the code of a downgrade.
+    percent: 25,
     needs: ['operator', 'downgrades', 'whole cluster'],
     enter: ({release}) =>
       steps({kind: 'downgrade', action: 'enable', to: minorBefore(release)}, {kind: 'wait-downgrade-ready'}),

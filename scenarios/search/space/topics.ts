@@ -17,6 +17,7 @@ import {maintenanceOp} from '../../../cluster/generator/maintenance.ts';
 import {largeResponseOp, watchOp} from '../../../cluster/generator/watch.ts';
 import type {PlannedCall} from '../../../cluster/requests/request-schema.ts';
 import {call, edgeRevision, endWatches, read, revisionAt, sleep, USUAL_KEYS, WATCH, watch, write} from './calls.ts';
+import {ofGuards} from './guards.ts';
 import {type Clients, drawHabits} from './habits.ts';
 import {anyScale, oneIn} from './odds.ts';
 import {
@@ -123,6 +124,7 @@ function ofLearners(random: Random): PlannedCall[] {
     call('Cluster/MemberPromote', {ID}),
     call('Cluster/MemberUpdate', {ID, ...at()}),
     call('Cluster/MemberList'),
+    call('Maintenance/MoveLeader', {targetID: ID}),
   ];
   return [
     {...call('Cluster/MemberAdd', {...at(), isLearner: true}), bind: {kind: 'member', slot: 0}},
@@ -188,6 +190,7 @@ export const TOPICS = {
     ...ofOps(1, (features) => odds([100, kvOp({...features, largeValues: true})], [1, largeResponseOp(features)])),
     needs: ['room'],
   },
+  guards: {percent: 25, make: (features) => (_, random) => ofGuards(features, random)},
   schema: ofSchema(30, false),
   'unnamed values': ofSchema(2, true),
   /** Runs through a client or a proxy can have these two. */
