@@ -106,7 +106,7 @@ test('the first shipped case is one that executes a changed function, and none c
 
 test('short nights begin with what earlier ones have left out, until every scenario has run', () => {
   const nights = [];
-  for (let night = 0; night < 10; night++) {
+  for (let night = 0; night < 12; night++) {
     const names = namesOf(campaign(specOf(allInOrder()), 120, {nights}));
     const first = names.find((name) => !/^(search|audit)/.test(name));
     expect(nights.at(-1)?.scenarios[first]).toBeUndefined();

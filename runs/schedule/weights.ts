@@ -16,10 +16,10 @@ import {type CampaignSpec, changeIn, isOwnBaseline, isPart, SEARCH} from '../spe
 const WEIGHTS = {
   search: {night: 50, aimed: 32, change: 30},
   differential: {night: 33, aimed: 33, change: 33},
-  experiments: {night: 12, aimed: 34, change: 18},
+  experiments: {night: 8, aimed: 34, change: 18},
   cost: {night: 6, aimed: 6, change: 6},
-  audits: {night: 14, aimed: 0, change: 0},
-  scenarios: {night: 21, aimed: 31, change: 9},
+  audits: {night: 22, aimed: 0, change: 0},
+  scenarios: {night: 17, aimed: 31, change: 9},
   cases: {night: 3, aimed: 3, change: 4},
 } as const;
 
