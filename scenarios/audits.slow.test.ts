@@ -38,7 +38,7 @@ test.each([
 
 test.each(['keys', 'watches', 'leases', 'users', 'members'])('the audit of %s is repeated after an upgrade', (part) => {
   const {findings, timeline} = runScenario(`audit-${part}`, {
-    seed: 1,
+    seed: 3,
     overrides: [{path: 'path', value: '3.5.33,3.6.14'}],
   });
   expect(findings).toEqual([]);

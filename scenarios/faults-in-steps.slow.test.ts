@@ -6,7 +6,7 @@ import {runPlan} from './plan/run-plan.ts';
 import {runScenario} from './run-scenario.ts';
 
 /** Few enough for a test; together they interrupt everything. */
-const SEEDS = [1, 4, 6, 23];
+const SEEDS = [3, 12, 14, 23];
 
 /** Steps take the same time with little traffic. */
 const OVERRIDES = [
