@@ -5,11 +5,11 @@ import type {Finding} from '../../history/findings/finding.ts';
 import * as recordText from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {verdictOf} from '../../history/verdict.ts';
-import {runScenario} from '../../scenarios/run-scenario.ts';
+import {runPlan} from '../../scenarios/plan/run-plan.ts';
 import type {Job} from './job.ts';
 import {runJob} from './run-job.ts';
 
-vi.mock('../../scenarios/run-scenario.ts', () => ({runScenario: vi.fn()}));
+vi.mock('../../scenarios/plan/run-plan.ts', () => ({runPlan: vi.fn()}));
 vi.mock('../../history/record-text.ts', {spy: true});
 vi.mock('../../reports/bundle.ts', () => ({renderRunPage: async () => '<!doctype html>'}));
 
@@ -33,12 +33,12 @@ function record(findings: readonly Finding[], digest = '0000000000000001'): RunR
 }
 
 afterEach(() => {
-  vi.mocked(runScenario).mockReset();
+  vi.mocked(runPlan).mockReset();
   vi.mocked(recordText.encodeRunRecord).mockReset();
 });
 
 test('an exception in the simulator is the verdict error, with the stack trace', async () => {
-  vi.mocked(runScenario).mockImplementation(() => {
+  vi.mocked(runPlan).mockImplementation(() => {
     throw new TypeError('x is not a function');
   });
   const {verdict, findings} = await runJob(job);
@@ -51,21 +51,23 @@ test('an exception in the simulator is the verdict error, with the stack trace',
 });
 
 test('input that does not fit the plan of this seed is no result', async () => {
-  vi.mocked(runScenario).mockImplementation(() => {
+  vi.mocked(runPlan).mockImplementation(() => {
     throw new InputError('--set faults.3: the plan has 2 faults');
   });
   await expect(runJob(job)).rejects.toThrow(InputError);
 });
 
 test('two runs with different digests are an error of the simulator, not of etcd', async () => {
-  vi.mocked(runScenario).mockReturnValueOnce(record([])).mockReturnValueOnce(record([], '0000000000000002'));
+  vi.mocked(runPlan)
+    .mockReturnValueOnce({record: record([])})
+    .mockReturnValueOnce({record: record([], '0000000000000002')});
   const {verdict, findings, digest, otherDigest} = await runJob({...job, twice: true});
   expect([verdict, digest, otherDigest]).toEqual(['error', '0000000000000001', '0000000000000002']);
   expect(findings).toMatchObject([{check: 'determinism', kind: 'error'}]);
 });
 
 test('a record that is too large for one string: the verdict stays, and the user learns why there is no record', async () => {
-  vi.mocked(runScenario).mockReturnValue(record([lost]));
+  vi.mocked(runPlan).mockReturnValue({record: record([lost])});
   // What JSON.stringify() does with such a record, without the memory that it needs.
   vi.mocked(recordText.encodeRunRecord).mockImplementation(() => 'x'.padEnd(2 ** 30));
   const result = await runJob(job);
@@ -74,7 +76,7 @@ test('a record that is too large for one string: the verdict stays, and the user
 });
 
 test('any other exception while the record is encoded is an error next to the findings', async () => {
-  vi.mocked(runScenario).mockReturnValue(record([lost]));
+  vi.mocked(runPlan).mockReturnValue({record: record([lost])});
   vi.mocked(recordText.encodeRunRecord).mockImplementation(() => {
     throw new TypeError('circular');
   });
@@ -83,7 +85,7 @@ test('any other exception while the record is encoded is an error next to the fi
 });
 
 test('a missing binary is bad input for a single run, and only the verdict of one among many', async () => {
-  vi.mocked(runScenario).mockImplementation(() => {
+  vi.mocked(runPlan).mockImplementation(() => {
     throw new MissingProgram('no binary of etcd 3.6.14');
   });
   await expect(runJob(job)).rejects.toThrow(InputError);

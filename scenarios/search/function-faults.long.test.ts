@@ -14,24 +14,25 @@ const SEEDS = Array.from({length: 150}, (_, at) => at + 1);
  * A run of a single member that violates one of these rules. `known` is a seed that has found it, and is tried first to save
  * a minute. If a change moves the failure, the other seeds are searched.
  */
-function runWith(rules, release, known, ...settings) {
+function runWith(rules, release, known, {settings = [], fits = (_record) => true} = {}) {
   const builds = overridesFor(onBuilds(findBuilds([{path: real.get(release), place: 'the test'}])));
   const overrides = [...builds, {path: 'cluster.memberCount', value: 1}, ...settings];
   for (const seed of new Set([known, ...SEEDS])) {
     const record = runScenario('function-faults', {seed, overrides});
-    if (record.findings.some(({rule}) => rules.test(rule))) return record;
+    if (record.findings.some(({rule}) => rules.test(rule)) && fits(record)) return record;
   }
   return expect.fail(`no run shows ${rules} with ${SEEDS.length} seeds`);
 }
 
 describe.runIf(real.size > 0)('without its case', () => {
   test('#14370: after a crash at a function, a single member of 3.3.25 lacks an entry that it had committed', () => {
-    const {timeline} = runWith(/write-lost|two-writes|other-entry-committed/, '3.3.25', 88);
-    expect(timeline.some(({about}) => about?.kind === 'function-hit' && about.how !== 'stall')).toBe(true);
+    const fits = ({timeline}) => timeline.some(({about}) => about?.kind === 'function-hit' && about.how !== 'stall');
+    const {verdict} = runWith(/write-lost|two-writes|other-entry-committed/, '3.3.25', 67, {fits});
+    expect(verdict).toBe('violation');
   });
 
   test('#15220: a progress notification of 3.4.23 overtakes events', () => {
-    const {verdict} = runWith(/event-after-progress/, '3.4.23', 2, NO_EXEMPTIONS_OVERRIDE);
+    const {verdict} = runWith(/event-after-progress/, '3.4.23', 2, {settings: [NO_EXEMPTIONS_OVERRIDE]});
     expect(verdict).toBe('violation');
   });
 });
