@@ -72,7 +72,9 @@ export function keptRunsOf(line: ResultLine, context: Context): KeptRun[] {
   if (line.verdict !== 'violation') return ofDifferences(line, context);
   const all = line.findings ?? [line as Identity];
   const uncounted = line.differences?.filter((one) => !all.some((like) => isSameFailure(like, one)));
-  const differing = ofDifferences({...line, differences: uncounted ?? []}, context);
+  // Such a violation is one of the differences, and the others mostly follow from it.
+  const isDecided = all.some((one) => one.check === 'api-reference' && verdictIn(line, one) !== 'old');
+  const differing = ofDifferences({...line, differences: isDecided ? [] : (uncounted ?? [])}, context);
   const others = all.filter((one) => !isIndependent(one));
   const ofOthers = others.length === 0 ? differing : ofViolations(line, others, differing, context);
   const independent = failuresAmong(all.filter(isIndependent))
