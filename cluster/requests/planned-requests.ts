@@ -126,13 +126,14 @@ export class PlannedRequests {
   }
 
   private *sendTo(requester: Requester, calls: readonly PlannedCall[], member: string): Fiber<void> {
-    const {port, isHealed, intermediary} = this.options;
+    const {port, isHealed, isPaused, intermediary} = this.options;
     const unsent = yield* requester.sendAll(calls, member);
     const why =
       intermediary === undefined || unsent[0]?.op === 'connect'
         ? `${member} took no connection`
         : `${intermediary.name} did not answer`;
-    noteUnsent(port, unsent, isHealed() ? TOO_LATE : why);
+    const whyInTime = intermediary !== undefined && isPaused() ? PAUSED : why;
+    noteUnsent(port, unsent, isHealed() ? TOO_LATE : whyInTime);
   }
 
   private *cleanUp(requester: Requester, env: Env): Fiber<void> {

@@ -27,6 +27,8 @@ export interface RequesterOptions {
   readonly timeoutUs: number;
   /** No further call of the plan is sent. */
   readonly isHealed: () => boolean;
+  /** The operator wants no traffic now. An intermediary would take the rest of a group to a cluster that is being restored. */
+  readonly isPaused?: () => boolean;
   /** Takes the calls of sendAll(), except for HTTP. */
   readonly intermediary?: Intermediary | undefined;
   /** Only calls to an address of the intermediary go through it. Default: all do. */
@@ -72,7 +74,7 @@ export class Requester {
   /** Ends early if the member takes no connection or no watch, or the faults are over. Returns the calls that it has not made. */
   *sendAll(calls: readonly PlannedCall[], target: string): Fiber<readonly PlannedCall[]> {
     const {env, links, known} = this;
-    const {isHealed, port, intermediary, takesAddresses = false} = this.options;
+    const {isHealed, isPaused, port, intermediary, takesAddresses = false} = this.options;
     for (const [at, call] of calls.entries()) {
       const member = call.op === 'http' || takesAddresses ? target : (intermediary?.addressOf(target) ?? target);
       if (call.op === 'sleep') yield* sleepUs(env.clock, call.us);
@@ -86,6 +88,7 @@ export class Requester {
         const link = yield* links.connected(member);
         if (link === undefined) port.trace.mark('requests: no connection');
         if (link === undefined || isHealed()) return calls.slice(at);
+        if (intermediary !== undefined && isPaused?.() === true) return calls.slice(at);
         if (call.op === 'http') link.endpoint.http('GET', call.path);
         else if (call.op === 'send') {
           for (const one of turnsOf(call)) if (!(yield* this.sendInTurn(one, link))) return calls.slice(at);

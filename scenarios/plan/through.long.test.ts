@@ -18,7 +18,7 @@ const renew = {op: 'send', rpc: 'Lease/LeaseKeepAlive', stream: 0, request: {ID:
 const M1 = {who: 'named', names: ['m1']};
 const REPLICA = {who: 'replica', number: 1};
 
-function run(through, calls, {faults = [], memberCount = 1, safetyUs = 3_000_000, of = build} = {}) {
+function run(through, calls, {faults = [], steps = [], memberCount = 1, safetyUs = 3_000_000, of = build} = {}) {
   const plan = parsePlan({
     planVersion: 1,
     cluster: {release: of.version, memberCount, electionTicks: 5},
@@ -26,6 +26,7 @@ function run(through, calls, {faults = [], memberCount = 1, safetyUs = 3_000_000
     through,
     requests: [{atUs: 1_500_000, target: M1, calls}],
     faults,
+    steps,
     safetyUs,
   });
   const lines = [];
@@ -168,6 +169,21 @@ describe.skipIf(build === undefined)('requests through a client or proxy of etcd
 
   it('tells grpc-proxy where it listens, without which that of 3.6.18 exits after five seconds', () => {
     expect(run({program: 'grpc-proxy'}, [put('1')], {safetyUs: 7_000_000, of: older}).findings).toEqual([]);
+  });
+
+  it('ends a group when the traffic is paused, because a gateway would take it to the restored cluster', () => {
+    const calls = Array.from({length: 1_000}, (_, at) => [put(`${at}`), sleep(1)]).flat();
+    const steps = [
+      {kind: 'wait', us: 1_600_000},
+      {kind: 'traffic', flow: 'pause'},
+      {kind: 'snapshot-save', member: 'm1'},
+      {kind: 'snapshot-restore', members: ['m2'], release: build.version},
+      {kind: 'wait-healthy'},
+      {kind: 'traffic', flow: 'resume'},
+    ];
+    const record = run({program: 'gateway'}, calls, {steps});
+    expect(record.findings).toEqual([]);
+    expect(listed(record).filter(({callUs}) => callUs > 1_700_000)).toEqual([]);
   });
 
   it('reports a proxy that exits and never serves, and judges the members all the same', () => {
