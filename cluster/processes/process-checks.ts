@@ -59,15 +59,21 @@ function* connectionsKeptOpen(site: ProcessSite, rude: RudeConnections, random: 
 /** The wait for background tasks costs about as much as one of the situations of a run. */
 const TASKS_ONE_IN = 2;
 
+function* mayHaveAlarm(use: Use): Fiber<boolean> {
+  const response = yield* use.ask('Maintenance/Alarm', {action: 'GET'});
+  return response === undefined || listIn(response, 'alarms').length > 0;
+}
+
 /** What one member does because of its release and its flags. */
 function* brokenSettings(site: ProcessSite, random: Random): Fiber<Finding[]> {
   const use = new Use(site, random.pick(votersOf(site.members)), 'settings');
-  const alarms = yield* use.ask('Maintenance/Alarm', {action: 'GET'});
-  if (alarms === undefined || listIn(alarms, 'alarms').length > 0) return [];
+  if (yield* mayHaveAlarm(use)) return [];
   const {release, flags} = site.members.specOf(use.member);
   const settings = settingsOfMember(release, flags);
-  const ofRoutes = yield* failingRoutes(use, release, settings);
-  return random.below(TASKS_ONE_IN) > 0 ? ofRoutes : [...ofRoutes, ...(yield* missedTasks(site, use.member, settings))];
+  const findings = yield* failingRoutes(use, release, settings);
+  if (random.below(TASKS_ONE_IN) === 0) findings.push(...(yield* missedTasks(site, use.member, settings)));
+  // The periodic check of hashes, or our own writes, can have raised one meanwhile.
+  return findings.length > 0 && (yield* mayHaveAlarm(use)) ? [] : findings;
 }
 
 export interface ProcessScene extends Pick<ProcessSite, 'members' | 'nemesis' | 'intermediary'> {
