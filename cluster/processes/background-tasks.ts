@@ -1,7 +1,7 @@
 // cluster/processes/background-tasks.ts: what a member must do by itself within a time. No response is wrong if such a task
 // never runs, so each gets some work in the healthy cluster, and is then awaited.
 import {must} from '../../base/assert.ts';
-import {after, type Fiber, select, sleepUs, until} from '../../base/env/fiber.ts';
+import {type Fiber, sleepUs, until} from '../../base/env/fiber.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import {walFolder} from '../../server-core/datadir/offline-log.ts';
@@ -12,7 +12,7 @@ import {type Fields, fieldsOf, textOf} from '../generator/bindings.ts';
 import {DATA_DIR} from '../members/member-program.ts';
 import {listIn} from '../requests/known-values.ts';
 import type {ProcessSite} from './site.ts';
-import {PATIENCE_US, Use} from './use.ts';
+import {PATIENCE_US, Use, unfinishedAmong} from './use.ts';
 
 /** Heartbeats make waiting expensive, so a task with a longer period is left out. */
 const PERIOD_US_MAX = 2 * SECOND_US;
@@ -118,10 +118,8 @@ export function* missedTasks(
     if (early !== undefined) findings.push(finding('task-too-early', {member, task, ...early}));
   }
   const termBefore = yield* term();
-  const late = after(env.clock, PATIENCE_US);
   const started = Object.entries(TASKS).map(([task, run]) => ({task, fiber: env.spawn(task, watch(task, run))}));
-  for (const {fiber} of started) yield* select(env, {ended: fiber.ended, late});
-  const missed = started.filter(({fiber}) => !fiber.ended.ready());
+  const missed = yield* unfinishedAmong(env, started);
   for (const {fiber} of missed) fiber.cancel();
   // A new leader begins the time of each lease again.
   if (missed.length === 0 || (yield* term()) !== termBefore) return findings;

@@ -1,12 +1,12 @@
 // cluster/processes/services.ts: in a healthy cluster, every service of every member must make progress. Each gets the
 // shortest use that needs its own goroutines: a watch an event, and a lock a waiter to which it is handed over.
-import {after, type Fiber, select, sleepUs, until} from '../../base/env/fiber.ts';
+import {type Fiber, sleepUs, until} from '../../base/env/fiber.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import {goroutinesText, handles, stuckGoroutines} from '../evidence/go-stacks.ts';
 import {votersOf} from '../experiments/reset.ts';
 import type {ProcessSite} from './site.ts';
-import {PATIENCE_US, Use} from './use.ts';
+import {PATIENCE_US, Use, unfinishedAmong} from './use.ts';
 
 /** Until the second caller of a lock waits. */
 const QUEUE_US = 40_000;
@@ -56,10 +56,8 @@ interface Tried {
 
 /** All at once, so that they share their syncs. Returns a finding for the first service of each member that hangs. */
 function* hangsAmong(all: readonly Tried[], {env, port}: ProcessSite): Fiber<Finding[]> {
-  const late = after(env.clock, PATIENCE_US);
   const started = all.map((one) => ({...one, fiber: env.spawn(one.service, one.run(one.use))}));
-  for (const {fiber} of started) yield* select(env, {ended: fiber.ended, late});
-  const hanging = started.filter(({fiber}) => !fiber.ended.ready());
+  const hanging = yield* unfinishedAmong(env, started);
   const firsts = hanging.filter((one) => one === hanging.find(({use}) => use.member === one.use.member));
   const findings = firsts.map(({service, use: {member, rpc}}) => {
     const goroutines = port.machines?.machine(member).inspector.process?.goroutines();

@@ -1,5 +1,6 @@
 // cluster/processes/use.ts: calls to a member of a healthy cluster, which are repeated until they are answered.
-import {type Fiber, sleepUs, until} from '../../base/env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import {after, type Fiber, select, sleepUs, until} from '../../base/env/fiber.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {RpcError} from '../../server-core/rpctypes/error.ts';
 import * as errors from '../../server-core/rpctypes/errors.ts';
@@ -24,6 +25,16 @@ const DECISIONS = new Set(
 
 export const isWithoutAnswer = ({code, message}: RpcError): boolean =>
   WITHOUT_ANSWER.includes(code) && !DECISIONS.has(message);
+
+/** Waits for all these fibers at once, and returns those that still run when the patience ends. */
+export function* unfinishedAmong<One extends {readonly fiber: ReturnType<Env['spawn']>}>(
+  env: Env,
+  started: readonly One[],
+): Fiber<One[]> {
+  const late = after(env.clock, PATIENCE_US);
+  for (const {fiber} of started) yield* select(env, {ended: fiber.ended, late});
+  return started.filter(({fiber}) => !fiber.ended.ready());
+}
 
 /** One use of a service of a member. */
 export class Use {
