@@ -65,6 +65,7 @@ test('a cause is printed and reported when it is found, --stop-after ends the ru
   expect(stdout).toMatch(
     /\nFAILED {2}1 cause in \d runs?\n[\s\S]*etcd #14370, fixed in 3\.4\.21[\s\S]* replay .*run\.json/,
   );
-  const failed = resultsIn(out).filter(({verdict}) => verdict === 'violation');
-  expect(failed.map(({folder = ''}) => existsSync(join(out, folder, 'run.json')))).toEqual([true]);
+  // Another run can begin, and fail, before the cause of the first one is known.
+  const {folder} = resultsIn(out).find(({verdict}) => verdict === 'violation');
+  expect(existsSync(join(out, folder, 'run.json'))).toBe(true);
 });
