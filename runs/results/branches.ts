@@ -14,7 +14,7 @@ import type {CampaignSpec, RunKey} from '../spec.ts';
 const TIME_MS_MIN = 60_000;
 const SEEDS_MIN = 20;
 /** Of each source. The benchmark `branches` replays these runs. Later ones need no breakpoint there. */
-const RUNS_NOTED = 10;
+export const RUNS_NOTED = 10;
 
 /** The newest binary. Undefined: the campaign notes no branches. With a baseline, the changed lines matter instead. */
 export function buildWithDecisions({overrides, baseline, limits, seeds}: CampaignSpec): Build | undefined {

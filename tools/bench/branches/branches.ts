@@ -7,10 +7,8 @@ import {hashText} from '../../../base/digest.ts';
 import {groupBy} from '../../../base/group-by.ts';
 import {NoAnswer} from '../../../base/host/pool.ts';
 import type {Decision} from '../../../cluster/binary/branches/decision.ts';
-import {decisionsOfAll} from '../../../cluster/binary/branches/decisions.ts';
 import {textOfPlace} from '../../../cluster/binary/branches/etcd-source.ts';
 import {BINARIES_VARIABLE, otherPlaces} from '../../../cluster/binary/build-file.ts';
-import {tablesOf} from '../../../cluster/binary/etcd-functions.ts';
 import type {Job} from '../../../runs/jobs/job.ts';
 import {failedResult, type JobResult} from '../../../runs/jobs/job-result.ts';
 import {jobPool} from '../../../runs/jobs/run-jobs.ts';
@@ -65,7 +63,7 @@ async function tryAll(sample: readonly Decision[], night: CleanNight, out: strin
       });
     try {
       for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
-        const trial = await tryMutant(next.id, night, {mutate: (id) => folder.make(id), run});
+        const trial = await tryMutant(next, night, {mutate: (id) => folder.make(id), run});
         const one = {id: next.id, mutant: nameOf(next), ...trial};
         tried.push(one);
         appendFileSync(path, `${JSON.stringify(one)}\n`);
@@ -108,7 +106,7 @@ function figuresOf(tried: readonly Tried[]): Figure[] {
 export async function branchBenches(options: BranchOptions): Promise<Figure[]> {
   const {out, sampleCount, seed} = options;
   const night = await cleanNight(options);
-  const all = decisionsOfAll(tablesOf(night.build));
+  const all = night.decisions;
   const sample = sampleOf(all, sampleCount, seed);
   // Whoever labels the harm of the mutants reads this file, and not the results.
   writeFileSync(join(out, `sample-${seed}.txt`), sample.map((one) => `${nameOf(one)}\n`).join(''));

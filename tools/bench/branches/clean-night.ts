@@ -2,25 +2,26 @@
 import {rmSync} from 'node:fs';
 import {join} from 'node:path';
 import {must} from '../../../base/assert.ts';
-import {groupBy} from '../../../base/group-by.ts';
 import {InputError} from '../../../base/input-error.ts';
+import type {Decision} from '../../../cluster/binary/branches/decision.ts';
+import {decisionsOfAll} from '../../../cluster/binary/branches/decisions.ts';
+import {tablesOf} from '../../../cluster/binary/etcd-functions.ts';
 import {findBuilds} from '../../../cluster/binary/find-builds.ts';
-import {isIndependent} from '../../../history/findings/independent.ts';
 import type {Identity} from '../../../history/findings/same-failure.ts';
 import type {Build} from '../../../history/overrides.ts';
 import {readManifest} from '../../../runs/output/manifest.ts';
-import {keyOfLine, RESULTS_FILE, type ResultLine, readLines} from '../../../runs/output/result-line.ts';
-import {buildWithDecisions, sourceOfRun} from '../../../runs/results/branches.ts';
-import {type CampaignSpec, SEARCH} from '../../../runs/spec.ts';
+import {RESULTS_FILE, type ResultLine, readLines} from '../../../runs/output/result-line.ts';
+import {buildWithDecisions} from '../../../runs/results/branches.ts';
+import type {CampaignSpec} from '../../../runs/spec.ts';
 import {ROOT} from '../../source-files.ts';
 import {resultsOf, startCommand} from '../bugs/watched-campaign.ts';
-
-const REPLAYS_MAX = 10;
 
 export interface CleanNight {
   readonly spec: CampaignSpec;
   readonly build: Build;
   readonly lines: readonly ResultLine[];
+  /** All that the build has, also those that no run has reached. */
+  readonly decisions: readonly Decision[];
 }
 
 export interface NightOptions {
@@ -53,30 +54,9 @@ export async function cleanNight({binary, seconds, id, out}: NightOptions): Prom
     throw new InputError(
       `the night has noted no branch; give a binary of 3.5 or later for x86-64, and at least --cpu 60`,
     );
-  return {spec, build, lines};
+  return {spec, build, lines, decisions: decisionsOfAll(tablesOf(build))};
 }
 
 /** What the clean build has shown, and a mutant therefore gets no credit for. */
 export const findingsOfNight = ({lines}: Pick<CleanNight, 'lines'>): Identity[] =>
   lines.flatMap(({findings = [], differences = []}) => [...findings, ...differences]);
-
-/** Several times as many as a usual run has. */
-const EVENTS_MAX = 100_000;
-
-/** A failure that has ended a run early would hide another, and one long run would be the cost of most mutants. */
-const isUnfit = ({findings = [], eventCount = 0}: ResultLine): boolean =>
-  !findings.every(isIndependent) || eventCount > EVENTS_MAX;
-
-/** Of the runs that have executed it. The sources take turns, and the search has two, as it has half of a night. */
-export function runsToReplay({spec, lines}: Pick<CleanNight, 'spec' | 'lines'>, id: number): ResultLine[] {
-  const own = lines.filter(({decisions}) => decisions?.includes(id));
-  const whole = own.filter((line) => !isUnfit(line));
-  const bySource = groupBy(whole.length > 0 ? whole : own, (line) => sourceOfRun(spec, keyOfLine(line)));
-  const turns = [...bySource].flatMap(([source, runs]) =>
-    runs.map((line, at) => ({line, turn: source === SEARCH ? at / 2 : at + 0.75})),
-  );
-  return turns
-    .sort((a, b) => a.turn - b.turn)
-    .slice(0, REPLAYS_MAX)
-    .map(({line}) => line);
-}

@@ -1,4 +1,5 @@
 // tools/bench/branches/trial.ts: replays runs of the clean night on one mutant, and says how far it was noticed.
+import type {Decision} from '../../../cluster/binary/branches/decision.ts';
 import {exactSymptomOf, type Identity, isAlike} from '../../../history/findings/same-failure.ts';
 import {type Build, buildOverride, choiceOf} from '../../../history/overrides.ts';
 import type {Job} from '../../../runs/jobs/job.ts';
@@ -7,7 +8,8 @@ import {runJobOf} from '../../../runs/local-files.ts';
 import {identitiesOf, keyOfLine, type ResultLine} from '../../../runs/output/result-line.ts';
 import {sourceOfRun} from '../../../runs/results/branches.ts';
 import type {SourceName} from '../../../runs/schedule/weights.ts';
-import {type CleanNight, findingsOfNight, runsToReplay} from './clean-night.ts';
+import {type CleanNight, findingsOfNight} from './clean-night.ts';
+import {runsToReplay} from './replays.ts';
 
 /** In the order in which one run outweighs the others. */
 export const OUTCOMES = [
@@ -71,12 +73,12 @@ export interface Lab {
   readonly run: (job: Job) => Promise<JobResult>;
 }
 
-export async function tryMutant(id: number, night: CleanNight, {mutate, run}: Lab): Promise<Trial> {
-  const lines = runsToReplay(night, id);
+export async function tryMutant(decision: Decision, night: CleanNight, {mutate, run}: Lab): Promise<Trial> {
+  const lines = runsToReplay(night, decision);
   let best: Omit<Trial, 'runCount' | 'seconds'> = {outcome: 'not reached'};
   if (lines.length === 0) return {...best, runCount: 0, seconds: 0};
   const startedMs = performance.now();
-  const mutant = mutate(id);
+  const mutant = mutate(decision.id);
   const known = findingsOfNight(night);
   let runCount = 0;
   for (const line of lines) {
