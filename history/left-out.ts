@@ -47,6 +47,10 @@ const CHECKS = {
   'tokens-of-client': check('the ends of tokens', 'clientv3 logs in again by itself'),
   processes: check('leaks and hangs', 'they need binaries on the virtual clock, and a run that has come to rest'),
   services: check('the progress of some services', 'the members rejected the calls, as for a full quota'),
+  duties: check(
+    'some pages, background tasks or answers without a quorum',
+    'the cluster had an alarm, or rejected the calls',
+  ),
   leaks: check('some leaks', 'the release of Go is not known, or the package leasing must keep its keys'),
   progress: check('progress at the end', 'not demanded'),
   raft: check('the rules of raft', NOT_SEEN),

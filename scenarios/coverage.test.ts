@@ -146,9 +146,6 @@ const FLAGS_NOT_SET: Readonly<Record<string, string>> = {
   'enable-grpc-gateway': 'audit-http needs the gateway, which members have by default',
   metrics: 'only what /metrics has',
   'max-snapshots': 'only which old files stay',
-  'experimental-compaction-sleep-interval': 'failpoints slow a compaction down',
-  'bootstrap-defrag-threshold-megabytes': 'few databases of runs have a megabyte of free space',
-  'experimental-bootstrap-defrag-threshold-megabytes': 'few databases of runs have a megabyte of free space',
 };
 
 /** Flags that a plan has fields for. */
@@ -163,8 +160,10 @@ const FIELDS: Readonly<Record<string, (cluster: Plan['cluster']) => number>> = {
 
 describe('flags of etcd', () => {
   const ofReleases = RELEASES.flatMap((value) =>
-    ['swarm', 'long-leases', 'failpoints'].flatMap((name) =>
-      SEEDS.slice(0, 100).map((seed) => planOf(name, {seed, overrides: [{path: 'cluster.release', value}]})),
+    ['swarm', 'long-leases', 'failpoints', 'search'].flatMap((name) =>
+      SEEDS.slice(0, name === 'search' ? 30 : 100).map((seed) =>
+        planOf(name, {seed, overrides: [{path: 'cluster.release', value}]}),
+      ),
     ),
   );
   const all = [...plans, ...ofReleases];

@@ -97,6 +97,11 @@ export class Intermediary implements FaultedProgram, Replicas {
     this.startSoon(0);
   }
 
+  /** Of the build that it comes from. */
+  get release(): string {
+    return this.options.release;
+  }
+
   /** Its latest process has begun to accept connections. */
   get hasServed(): boolean {
     return this.serves?.ready() === true;

@@ -1,26 +1,32 @@
 // cluster/processes/background-tasks.ts: what a member must do by itself within a time. No response is wrong if such a task
 // never runs, so each gets some work in the healthy cluster, and is then awaited.
-import {must} from '../../base/assert.ts';
 import {type Fiber, sleepUs, until} from '../../base/env/fiber.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
-import {walFolder} from '../../server-core/datadir/offline-log.ts';
+import {decodeEntryRequest} from '../../server-core/etcdserverpb/v2-request.ts';
+import {switchesOf} from '../../server-core/release/ledger/change.ts';
+import {MAINTENANCE_CHANGES} from '../../server-core/release/ledger/maintenance.ts';
 import {ERR_COMPACTED} from '../../server-core/rpctypes/errors.ts';
 import type {ServerConfigInput} from '../../server-core/server/config.ts';
-import {WalTail} from '../evidence/wal-tail.ts';
+import {PAGES_PORT} from '../../server-core/server/listeners.ts';
+import type {LogRecord} from '../evidence/wal-tail.ts';
 import {type Fields, fieldsOf, textOf} from '../generator/bindings.ts';
-import {DATA_DIR} from '../members/member-program.ts';
 import {listIn} from '../requests/known-values.ts';
+import {snapshotsIn, wholeWal} from './member-wal.ts';
 import type {ProcessSite} from './site.ts';
 import {PATIENCE_US, Use, unfinishedAmong} from './use.ts';
 
 /** Heartbeats make waiting expensive, so a task with a longer period is left out. */
-const PERIOD_US_MAX = 2 * SECOND_US;
+export const PERIOD_US_MAX = 2 * SECOND_US;
 const LOOKS_PER_PERIOD = 4;
 /** The clock of a member need not be as fast as ours. */
 const EARLIEST_SHARE = 0.8;
 /** The leader revokes expired leases at a limited rate, which a run can lower. etcd: leaseRevokeRate. */
 const LEASES_MAX = 12;
+const LONG_TTL = 600;
+/** It has no flag. */
+const CHECKPOINT_INTERVAL = 'lease.defaultLeaseCheckpointInterval';
+const NANOSECONDS_PER_US = 1_000;
 
 /** The work was done after `tookUs` at the latest. */
 interface Early {
@@ -80,25 +86,57 @@ const progressIsNotified: Task = function* ({site, member, key}, {watchProgressN
   return undefined;
 };
 
-const snapshotIsTaken: Task = function* (use, {snapshotCount}) {
-  const {port, env} = use.site;
-  const index = numberIn(yield* use.ask('Maintenance/Status'), 'raftIndex');
-  if (snapshotCount === undefined || snapshotCount === 0 || index <= snapshotCount) return undefined;
-  const {disk} = must(port.machines, 'the clock is virtual').machine(use.member);
-  for (; ; yield* sleepUs(env.clock, SECOND_US)) {
-    const records = new WalTail(disk, walFolder(DATA_DIR)).readAll();
-    // The reading ends at a record that a fault has damaged.
-    const isWhole = records.some((one) => one.kind === 'entry' && one.entry.index >= index);
-    const isTaken = records.some((one) => one.kind === 'snapshot' && one.snapshot.index >= index - snapshotCount);
-    if (isTaken || !isWhole) return undefined;
-  }
+const snapshotIsTaken: Task = function* (use, {snapshotCount = 0}) {
+  const wal = snapshotCount === 0 ? undefined : yield* wholeWal(use);
+  if (wal === undefined || wal.index <= snapshotCount) return undefined;
+  const isRecent = (index: number): boolean => index >= wal.index - snapshotCount;
+  for (let {records} = wal; !snapshotsIn(records).some(isRecent); records = wal.tail.readAll())
+    yield* sleepUs(use.site.env.clock, SECOND_US);
+  return undefined;
 };
+
+function hasCheckpoint(record: LogRecord): boolean {
+  const data = record.kind === 'entry' && record.entry.type === 'EntryNormal' ? record.entry.data : undefined;
+  const logged = data === undefined || data.length === 0 ? undefined : decodeEntryRequest(data, {takesV2: true});
+  return logged?.kind === 'v3' && logged.request.body.kind === 'lease-checkpoint';
+}
+
+/** Without checkpoints, each new leader would begin the time of a long lease again. */
+const leaseIsCheckpointed: Task = function* (use, {leaseCheckpoint}) {
+  const {env, goVariables} = use.site;
+  const intervalUs = (goVariables?.[CHECKPOINT_INTERVAL] ?? Number.POSITIVE_INFINITY) / NANOSECONDS_PER_US;
+  if (leaseCheckpoint !== true || intervalUs > PERIOD_US_MAX) return undefined;
+  const wal = yield* wholeWal(use);
+  if (wal === undefined) return undefined;
+  const granted = yield* use.ask('Lease/LeaseGrant', {TTL: LONG_TTL});
+  if (granted === undefined) return undefined;
+  do yield* sleepUs(env.clock, intervalUs / LOOKS_PER_PERIOD);
+  while (!wal.tail.readAll().some(hasCheckpoint));
+  yield* use.ask('Lease/LeaseRevoke', {ID: textOf(granted['ID'])});
+  return undefined;
+};
+
+/** The leader looks at the versions of the members every four seconds. etcd documentation, "Upgrading" and "Downgrading". */
+function* versionsAreSet({site, member}: Use): Fiber<undefined> {
+  const {reportsStorage} = switchesOf(MAINTENANCE_CHANGES, site.members.specOf(member).release);
+  for (; ; yield* sleepUs(site.env.clock, SECOND_US)) {
+    const page = yield* site.requester.get('/version', `${member}:${PAGES_PORT}`);
+    const text = page?.kind === 'http' ? page.body : '';
+    const minorAt = (field: string): string | undefined => text.match(`"${field}":"(\\d+\\.\\d+)\\.`)?.[1];
+    const ofCluster = minorAt('etcdcluster');
+    // The storage has no version while the cluster has that of 3.5.
+    const hasStorage = reportsStorage && ofCluster === minorAt('etcdserver');
+    if (ofCluster !== undefined && (!hasStorage || minorAt('storage') === ofCluster)) return undefined;
+  }
+}
 
 const TASKS: Readonly<Record<string, Task>> = {
   'the expiry of a lease': leaseExpires,
+  'the checkpoint of a lease': leaseIsCheckpointed,
   'the periodic compaction': historyIsCompacted,
   'a progress notification': progressIsNotified,
   'the snapshot after --snapshot-count entries': snapshotIsTaken,
+  'the versions of the cluster and of its storage': versionsAreSet,
 };
 
 /** The cluster must have no alarm. All tasks are awaited at once. */

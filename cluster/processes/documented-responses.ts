@@ -62,6 +62,15 @@ const HEADER_RULE = {
   promise: 'its header has the ids of the cluster and of the member, and the term',
 } as const;
 
+/** rpc.proto leaves it unset for calls that do not use the store. The guide "Maintenance" takes it from Status. */
+const REVISION_RULE = {
+  field: 'revision',
+  promise: 'its header has the revision of the store, which begins at 1',
+} as const;
+const WITH_REVISION = /^KV\/|^Maintenance\/(?:Status|Hash|HashKV)$/;
+
+const lacksRevision = ({header}: {readonly header?: ResponseHeader | undefined}): boolean => header?.revision === 0;
+
 /** A method that has no header at all is for the check `protocol`. */
 function hasIncompleteHeader({header}: {readonly header?: ResponseHeader | undefined}): boolean {
   return (
@@ -74,6 +83,7 @@ export function brokenFields(member: string, method: string, response: object, i
   const rules = FIELD_RULES.filter(({methods}) => methods.test(method));
   const broken = [
     ...(hasIncompleteHeader(response) ? [HEADER_RULE] : []),
+    ...(!isOfStream && WITH_REVISION.test(method) && lacksRevision(response) ? [REVISION_RULE] : []),
     ...(isOfStream ? [] : objectsIn(response)).flatMap((message) =>
       rules.filter((rule) => rule.field in message && !rule.holds(message)),
     ),

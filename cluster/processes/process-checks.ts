@@ -18,25 +18,22 @@ import {votersOf} from '../experiments/reset.ts';
 import type {Fault} from '../faults/fault-schema.ts';
 import {EXAMINER} from '../members/transcript.ts';
 import type {Host} from '../port.ts';
-import {listIn} from '../requests/known-values.ts';
 import type {PlannedRequestsOptions} from '../requests/planned-requests.ts';
 import type {PlannedCall} from '../requests/request-schema.ts';
 import {Requester} from '../requests/requester.ts';
 import type {RudeConnections} from '../requests/rude-connections.ts';
-import {settingsOfMember} from '../setup/member-settings.ts';
 import type {SimulatedCluster} from '../simulated/simulated-cluster.ts';
 import {ActionLog} from './action-log.ts';
-import {missedTasks} from './background-tasks.ts';
 import {probeBlockedLog} from './blocked-log.ts';
 import {BusyProcesses} from './busy-processes.ts';
 import {DocumentedResponses} from './documented-responses.ts';
-import {failingRoutes} from './http-routes.ts';
+import {Duties} from './duties.ts';
 import {findLeaks} from './leaks.ts';
 import {isOnPurpose, servesPeer} from './panics.ts';
 import {tryServices} from './services.ts';
 import {tryShutdown} from './shutdown.ts';
 import {type Examined, LONG_TIME_US, machinesOf, type ProcessSite, passLongTime, processesOf} from './site.ts';
-import {CALL_US, Use} from './use.ts';
+import {CALL_US} from './use.ts';
 
 /** Of all processes together. With etcdsim's own memory, a run then stays within 2 GB. */
 const MEMORY_BYTES_MAX = 1_400 * 2 ** 20;
@@ -56,27 +53,7 @@ function* connectionsKeptOpen(site: ProcessSite, rude: RudeConnections, random: 
   return rude.keptOpen(LONG_TIME_US);
 }
 
-/** The wait for background tasks costs about as much as one of the situations of a run. */
-const TASKS_ONE_IN = 2;
-
-function* mayHaveAlarm(use: Use): Fiber<boolean> {
-  const response = yield* use.ask('Maintenance/Alarm', {action: 'GET'});
-  return response === undefined || listIn(response, 'alarms').length > 0;
-}
-
-/** What one member does because of its release and its flags. */
-function* brokenSettings(site: ProcessSite, random: Random): Fiber<Finding[]> {
-  const use = new Use(site, random.pick(votersOf(site.members)), 'settings');
-  if (yield* mayHaveAlarm(use)) return [];
-  const {release, flags} = site.members.specOf(use.member);
-  const settings = settingsOfMember(release, flags);
-  const findings = yield* failingRoutes(use, release, settings);
-  if (random.below(TASKS_ONE_IN) === 0) findings.push(...(yield* missedTasks(site, use.member, settings)));
-  // The periodic check of hashes, or our own writes, can have raised one meanwhile.
-  return findings.length > 0 && (yield* mayHaveAlarm(use)) ? [] : findings;
-}
-
-export interface ProcessScene extends Pick<ProcessSite, 'members' | 'nemesis' | 'intermediary'> {
+export interface ProcessScene extends Pick<ProcessSite, 'members' | 'nemesis' | 'intermediary' | 'goVariables'> {
   readonly port: SimulatedCluster;
   readonly rude: RudeConnections;
   /** Of a listed request. */
@@ -206,7 +183,8 @@ export class ProcessChecks {
     if (!services.isComplete) leftOut.push('services');
     // A service that hangs also keeps its goroutines, and can hold up a shutdown.
     const hangs = findings.length > 0;
-    if (!hangs) findings.push(...(yield* brokenSettings(direct, random.stream('settings'))));
+    const duties = new Duties(direct, random.stream('settings'));
+    if (!hangs) findings.push(...(yield* duties.whileHealthy()));
     direct.requester.disconnect();
     if (hangs) return;
     const site = siteWith({timeoutUs, intermediary});
@@ -217,6 +195,13 @@ export class ProcessChecks {
     findings.push(...leaks.findings);
     if (!leaks.isComplete) leftOut.push('leaks');
     this.during = 'its shutdown';
-    findings.push(...(yield* tryShutdown(site, random.pick(votersOf(site.members)))));
+    const stopped = random.pick(votersOf(site.members));
+    const lastTest = yield* duties.prepareLastTest(stopped);
+    direct.requester.disconnect();
+    const ofShutdown = yield* tryShutdown(site, stopped);
+    findings.push(...ofShutdown);
+    this.during = lastTest?.name ?? this.during;
+    if (lastTest !== undefined && ofShutdown.length === 0) findings.push(...(yield* lastTest.run()));
+    if (!duties.isComplete) leftOut.push('duties');
   }
 }

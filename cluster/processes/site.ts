@@ -12,6 +12,8 @@ import type {Intermediary} from '../intermediary/intermediary.ts';
 export interface ProcessSite extends Site {
   readonly nemesis: Nemesis;
   readonly intermediary: Intermediary | undefined;
+  /** The global integers that the plan has set in each member. */
+  readonly goVariables: Readonly<Record<string, number>> | undefined;
 }
 
 /** A member, or the client or proxy in between, while one process of it runs. */

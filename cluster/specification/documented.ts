@@ -48,7 +48,7 @@ const FIELDS: Readonly<Record<string, RegExp>> = {
   Lease: /^(?:id|keys|leases)$/,
   Auth: /^(?:enabled|roles|users|perm)/,
   Cluster: /^members?(?:\.(?:id|peerUrls|isLearner))?$/,
-  Maintenance: /^alarms/,
+  Maintenance: /^alarms|^downgradeEnabled$/,
 };
 
 export const isDocumentedField = (service: string, kindOfField: string): boolean =>

@@ -16,6 +16,7 @@ import type {
   DowngradeRequest,
   HashKvRequest,
   MoveLeaderRequest,
+  StatusResponse,
 } from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import type {TABLE_BODIES} from '../../server-core/etcdserverpb/raft-bodies.ts';
 import {
@@ -39,6 +40,8 @@ import {parsePeerUrls} from '../../server-core/membership/peer-urls.ts';
 import {mvccBehaviours} from '../../server-core/mvcc/behaviours.ts';
 import {knownBody} from '../../server-core/mvcc/known-fields.ts';
 import {validateDeleteRange, validatePut, validateRange, validateTxn} from '../../server-core/mvcc/validate.ts';
+import {switchesOf} from '../../server-core/release/ledger/change.ts';
+import {MAINTENANCE_CHANGES} from '../../server-core/release/ledger/maintenance.ts';
 import {type Answer, isRpcError, ok, type RpcError} from '../../server-core/rpctypes/error.ts';
 import {
   ERR_BAD_LEADER_TRANSFEREE,
@@ -158,6 +161,9 @@ function downgradeAnswer({cluster}: ModelState, {action, version}: DowngradeRequ
   if (target === undefined) return ERR_WRONG_DOWNGRADE_FORMAT;
   return targetRefusal(target, cluster.version, cluster.downgrade.enabled) ?? ok({});
 }
+
+const reportsDowngrade = ({config, cluster}: ModelState): boolean =>
+  switchesOf(MAINTENANCE_CHANGES, config.release).reportsStorage && cluster.version !== undefined;
 
 export const EXPECTATIONS: Readonly<Partial<Record<Method, Expect<never>>>> = {
   '/etcdserverpb.KV/Range': (asked: RangeRequest, state, token) => {
@@ -292,7 +298,13 @@ export const EXPECTATIONS: Readonly<Partial<Record<Method, Expect<never>>>> = {
     read: () => downgradeAnswer(state, request),
     view: () => ({}),
   }),
-  '/etcdserverpb.Maintenance/Status': guarded('status'),
+  '/etcdserverpb.Maintenance/Status': (_request: object, state, token) => ({
+    refusal: guard(state, 'status', token),
+    read: () => ok({downgradeInfo: state.cluster.downgrade}),
+    // Only some releases report the job, and a restored cluster has one that is not in its log.
+    view: ({downgradeInfo}: Partial<StatusResponse>) =>
+      reportsDowngrade(state) ? {downgradeEnabled: downgradeInfo?.enabled === true} : {},
+  }),
   '/etcdserverpb.Maintenance/Defragment': guarded('defragment'),
   '/etcdserverpb.Maintenance/Hash': guarded('hash'),
   '/etcdserverpb.Maintenance/Snapshot': guarded('snapshot'),

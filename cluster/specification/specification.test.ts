@@ -216,3 +216,14 @@ test('a log with a gap is not compared', () => {
   log.extend(new WrittenLog(), 5);
   expect(found()).toBeUndefined();
 });
+
+test('a member that reports a downgrade which its log has not enabled breaks the API reference', () => {
+  const violationsWith = (enabled: boolean) => {
+    const {commit, call, violations} = member();
+    commit({kind: 'cluster-version-set', request: {ver: '3.6.0'}});
+    const status = {raftAppliedIndex: 1, downgradeInfo: {enabled, targetVersion: ''}};
+    for (const _ of ['tells the index', 'is judged']) call('/etcdserverpb.Maintenance/Status', {}, status);
+    return violations();
+  };
+  expect([violationsWith(false), violationsWith(true)]).toEqual([[], ['response-against-api']]);
+});

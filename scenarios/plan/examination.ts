@@ -17,12 +17,14 @@ const DEFAULT_REQUEST_BYTES_MAX = 1.5 * 2 ** 20;
 export const requestBytesMaxOf = ({cluster}: Plan): number =>
   Math.max(DEFAULT_REQUEST_BYTES_MAX, Number({...cluster.flags, ...cluster.binaryFlags}['max-request-bytes']) || 0);
 
-type Parts = Omit<ProcessScene, 'port' | 'rude'> & {readonly rude: ProcessScene['rude'] | undefined};
+type Parts = Omit<ProcessScene, 'port' | 'rude' | 'goVariables'> & {readonly rude: ProcessScene['rude'] | undefined};
 
 /** Undefined: the plan does not ask for them, or these members cannot have them, which the record then says. */
 export function processChecksOf(plan: Plan, port: ClusterPort, {rude, ...parts}: Parts): ProcessChecks | undefined {
   if (plan.checksProcesses !== true) return undefined;
-  if (port instanceof SimulatedCluster && rude !== undefined) return new ProcessChecks({...parts, port, rude});
+  const {goVariables} = plan.cluster;
+  if (port instanceof SimulatedCluster && rude !== undefined)
+    return new ProcessChecks({...parts, port, rude, goVariables});
   port.recorder.leftOut.add('processes');
   return undefined;
 }

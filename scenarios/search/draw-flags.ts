@@ -79,6 +79,10 @@ const CHOICES: Readonly<Record<string, FlagChoice>> = {
     fits: ({subset}, releases) => subset !== undefined && releases.every((release) => isSince(release, '3.5.0')),
   },
   'backend-batch-interval': {values: flag('backend-batch-interval', '10ms', '1s')},
+  'bootstrap-defrag': {
+    values: flag('bootstrap-defrag-threshold-megabytes', '1'),
+    fits: ({subset}) => subset !== undefined,
+  },
   'downgrade-check-time': {
     values: flag('downgrade-check-time', '1s'),
     fits: ({steps}) => steps.some(({kind}) => kind === 'downgrade'),

@@ -30,7 +30,7 @@ export const PROCESS_CHECKS = {
   ),
   'background-tasks': ofProcess(
     'A *background task* is not on time',
-    'a healthy member revokes leases, compacts, notifies watchers and takes snapshots when that is due',
+    'a healthy member revokes leases, compacts, notifies watchers, takes snapshots and purges files when that is due',
     'etcd documentation, "Maintenance" and "Lease API"; the help of each flag',
   ),
   'recovered-panic': ofProcess(

@@ -114,14 +114,40 @@ export const PROCESS_RULES = {
     'A background task runs too early',
     ({task}) => task,
   ),
+  'needed-wal-purged': withTitle(
+    rule(
+      'background-tasks',
+      ({member, firstIndex, snapshotIndex}: Names<'member'> & Numbers<'firstIndex' | 'snapshotIndex'>) =>
+        `${member} has purged its WAL up to index ${firstIndex}, but its last snapshot is at ${snapshotIndex}, so it cannot start again`,
+    ),
+    () => ['A member purges WAL files that it needs', undefined],
+  ),
   'route-fails': named(
     rule(
       'api-documentation',
-      ({member, path, status}: Names<'member' | 'path'> & Numbers<'status'>) =>
-        `${member} answered ${path} with the status ${status}, although the cluster was healthy and had no alarm`,
+      (facts: Process & Names<'path'> & Numbers<'status'>) =>
+        `${who(facts)} answered ${facts.path} with the status ${facts.status}, although the cluster was healthy and had no alarm`,
     ),
     'A route of HTTP fails',
     ({path}) => path,
+  ),
+  'answered-without-quorum': named(
+    rule(
+      'api-documentation',
+      ({member, call}: Names<'member' | 'call'>) =>
+        `${member} answered ${call} while no other member ran, so it could not know whether its answer was stale`,
+    ),
+    'A member answers without a quorum',
+    ({call}) => call,
+  ),
+  'waits-for-quorum': named(
+    rule(
+      'api-documentation',
+      ({member, call}: Names<'member' | 'call'>) =>
+        `${member} did not answer ${call} while no other member ran, although that needs no quorum`,
+    ),
+    'A local call waits for a quorum',
+    ({call}) => call,
   ),
   'never-at-rest': rule(
     'liveness',

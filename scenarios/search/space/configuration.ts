@@ -35,16 +35,18 @@ const WORKLOADS: readonly (readonly [WorkloadName, number])[] = [
 
 const OTHER_JWT_FLAGS = [...JWT_FLAGS, JWT_PAIR_FLAGS.rsa, JWT_PAIR_FLAGS.ec];
 
-function flagsOf({releases, entries, hasUsers}: Wishes, random: Random): Flags {
+function flagsOf({releases, entries, hasUsers}: Wishes, engine: Engine, random: Random): Flags {
   const wished = new Map(entries.flatMap(({flags = {}}) => Object.entries(flags)));
   // A large store crosses the default, and would need thousands of small batches.
   if (entries.some(({needs}) => needs?.includes('room'))) wished.delete('compaction-batch-limit');
   const canSign = releases.every((release) => switchesOf(TOKEN_CHANGES, release).hasJwtTtl);
+  // The model needs a millisecond for each signature of the other methods.
+  const otherMethodOneIn = engine.program === 'model' ? 8 : 2;
   const drawn = [
     ...[...wished].flatMap(([name, values]) => (oneIn(random, 6) ? [] : [{[name]: random.pick(values)}])),
     ...(oneIn(random, 3) ? [{'backend-batch-interval': random.pick(['10ms', '1s'])}] : []),
     ...(hasUsers && canSign && oneIn(random, 2)
-      ? [{'auth-token': oneIn(random, 8) ? random.pick(OTHER_JWT_FLAGS) : JWT_FLAG}]
+      ? [{'auth-token': oneIn(random, otherMethodOneIn) ? random.pick(OTHER_JWT_FLAGS) : JWT_FLAG}]
       : []),
     ...(hasUsers && oneIn(random, 4) ? [{'auth-token-ttl': '1'}] : []),
   ];
@@ -101,7 +103,7 @@ export function configured(plan: Plan, wishes: Wishes, engine: Engine, random: R
       walSegmentBytes: random.pick([2_048, 32_768, 32_768, DEFAULTS.cluster.walSegmentBytes]),
       snapshotCatchUpEntries: random.pick([1, 5]),
       backendBatchLimit: random.pick([2, 20, 10_000, 10_000, 10_000]),
-      flags: {...flagsOf(wishes, random), ...(workloads.includes('quotaFillers') ? QUOTA : {})},
+      flags: {...flagsOf(wishes, engine, random), ...(workloads.includes('quotaFillers') ? QUOTA : {})},
       ...ofBinaries(wishes, engine, random.stream('binaries')),
     },
     world: {

@@ -78,6 +78,7 @@ function probe({random}: Scene, hasUsers: boolean, watches: readonly PlannedCall
     'all data',
     call('KV/Range', {key: '\0', range_end: '\0', count_only: true}),
     call('Maintenance/HashKV'),
+    call('Maintenance/Status'),
   );
   const some = [whole, ...leases, ...members, ...(hasUsers ? users : [])].filter(() => oneIn(random, 2));
   return [

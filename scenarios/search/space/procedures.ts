@@ -93,10 +93,14 @@ export const PROCEDURES = {
     enter: nothing,
     flags: OF_MEMBERS.flags,
     // An operator needs it most when a change of members has gone wrong, and the member has not ended in order.
-    leave: ({member, newName, release, choose}) => [
-      ...choose([], [...steps({kind: 'add', member: newName, release, learner: true}), pause(300_000)]),
-      ...steps({kind: choose('stop', 'kill', 'kill'), member}, {kind: 'force-new-cluster', member}),
-    ],
+    leave: ({member, newName, release, choose}) => {
+      const add: Step = {kind: 'add', member: newName, release, learner: true};
+      const remove: Step = {kind: 'remove', member: newName};
+      return [
+        ...choose([], [...steps(add), pause(300_000)], [...steps(add, remove), pause(300_000)]),
+        ...steps({kind: choose('stop', 'kill', 'kill'), member}, {kind: 'force-new-cluster', member}),
+      ];
+    },
   },
   /** The cluster does not recover from it, so the search leaves it to the scenario damaged-database. */
   'damaged value': {

@@ -103,6 +103,15 @@ describe.runIf(path)('the branches of 3.7.5', () => {
       return [...found];
     }
 
+    function mutantAt(file, line) {
+      const {id} = all.find(
+        ({place}) => place.package.startsWith('server') && place.file === file && place.line === line,
+      );
+      const mutant = new MutantFolder(clean, folder).make(id);
+      rememberProgram(mutant.file);
+      return mutant;
+    }
+
     test('but not in the clean build', async () => {
       expect(await findingsOn(clean)).toEqual([]);
     });
@@ -115,12 +124,44 @@ describe.runIf(path)('the branches of 3.7.5', () => {
       ['health.go', 287, 'route-fails: /livez'],
       ['serve.go', 404, 'route-fails: /v3/kv/range'],
     ])('%s:%i', async (file, line, found) => {
-      const {id} = all.find(
-        ({place}) => place.package.startsWith('server') && place.file === file && place.line === line,
-      );
-      const mutant = new MutantFolder(clean, folder).make(id);
-      rememberProgram(mutant.file);
-      expect(await findingsOn(mutant)).toEqual([found]);
+      expect(await findingsOn(mutantAt(file, line))).toEqual([found]);
+    });
+
+    const THREE = {...plan.cluster, memberCount: 3};
+    const CHECKPOINTS = {
+      ...PLAN.cluster,
+      flags: {'feature-gates': 'LeaseCheckpoint=true'},
+      goVariables: {'lease.defaultLeaseCheckpointInterval': 1e9},
+    };
+    const SMALL_WALS = {
+      ...PLAN.cluster,
+      snapshotCount: 2,
+      goVariables: {'wal.SegmentSizeBytes': 128},
+      binaryFlags: {'max-wals': '2'},
+    };
+    const PERIODIC = {...THREE, flags: {'corrupt-check-time': '1s'}};
+    const COMPACTIONS = {...THREE, flags: {'feature-gates': 'CompactHashCheck=true', 'compact-hash-check-time': '1s'}};
+
+    test.each([
+      [THREE, 'txn.go', 340, 'answered-without-quorum: a Txn with a linearizable Range'],
+      [THREE, 'server.go', 1676, 'answered-without-quorum: a linearizable MemberList'],
+      [PLAN.cluster, 'header.go', 42, 'field-contradicts-documentation: revision'],
+      [PLAN.cluster, 'server.go', 536, 'task-not-done: the versions of the cluster and of its storage'],
+      [CHECKPOINTS, 'lessor.go', 779, 'task-not-done: the checkpoint of a lease'],
+      [{...SMALL_WALS, snapshotCount: 15}, 'wal.go', 914, 'needed-wal-purged: undefined'],
+      [SMALL_WALS, 'wal.go', 936, 'task-not-done: the purge of old WAL files'],
+      [PERIODIC, 'corrupt.go', 250, 'task-not-done: the alarm for a damaged value'],
+      [COMPACTIONS, 'corrupt.go', 373, 'task-not-done: the alarm for a damaged value'],
+    ])('%#: with settings that need the code', async (cluster, file, line, found) => {
+      expect(await findingsOn(clean, cluster)).toEqual([]);
+      expect(await findingsOn(mutantAt(file, line), cluster)).toContain(found);
+    });
+
+    test('a page of grpc-proxy', async () => {
+      const through = {...plan, through: {program: 'grpc-proxy'}};
+      const detailsOn = async (build) => (await runOn(build, {}, through)).findings.map(({detail}) => detail);
+      expect(await detailsOn(clean)).toEqual([]);
+      expect(await detailsOn(mutantAt('grpc_proxy.go', 566))).toEqual(['/health']);
     });
 
     test('and so is a member that compacts long before its retention has passed', async () => {
