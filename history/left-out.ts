@@ -48,8 +48,8 @@ const CHECKS = {
   processes: check('leaks and hangs', 'they need binaries on the virtual clock, and a run that has come to rest'),
   services: check('the progress of some services', 'the members rejected the calls, as for a full quota'),
   duties: check(
-    'some pages, background tasks or answers without a quorum',
-    'the cluster had an alarm, or rejected the calls',
+    'some pages, background tasks or the last test',
+    'the cluster had an alarm or rejected the calls, or no damage fitted the files',
   ),
   leaks: check('some leaks', 'the release of Go is not known, or the package leasing must keep its keys'),
   progress: check('progress at the end', 'not demanded'),

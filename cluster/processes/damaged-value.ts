@@ -10,7 +10,7 @@ import {PERIOD_US_MAX} from './background-tasks.ts';
 import {PATIENCE_US, type Use, unfinishedAmong} from './use.ts';
 
 const TASK = 'the alarm for a damaged value';
-const VALUE = 'a value that is damaged later';
+export const VALUE = 'a value that is damaged later';
 const LOOK_US = 500_000;
 
 export type HashCheck = 'periodic' | 'of compactions';

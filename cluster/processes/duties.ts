@@ -8,6 +8,7 @@ import {votersOf} from '../experiments/reset.ts';
 import {listIn} from '../requests/known-values.ts';
 import {settingsOfMember} from '../setup/member-settings.ts';
 import {missedTasks} from './background-tasks.ts';
+import {acceptedDamage} from './damaged-files.ts';
 import {hashCheckOf, storeValue, unnoticedDamage} from './damaged-value.ts';
 import {failingRoutes, missingProxyPages} from './http-routes.ts';
 import type {ProcessSite} from './site.ts';
@@ -31,7 +32,7 @@ export class Duties {
   isComplete = true;
   private readonly site: ProcessSite;
   private readonly random: Random;
-  /** Either the background tasks, or a member without a quorum. Each costs about as much as one situation of a run. */
+  /** Either the background tasks, or a last test. Each costs about as much as one situation of a run. */
   private readonly awaitsTasks: boolean;
 
   constructor(site: ProcessSite, random: Random) {
@@ -60,12 +61,16 @@ export class Duties {
   *prepareLastTest(stopped: string): Fiber<LastTest | undefined> {
     const {site, random} = this;
     const others = votersOf(site.members).filter((name) => name !== stopped);
-    if (others.length === 0) return undefined;
-    const check = hashCheckOf(this.settingsOf(stopped));
     const damaged = new Use(site, stopped, 'damage');
+    const check = others.length === 0 ? undefined : hashCheckOf(this.settingsOf(stopped));
     if (check !== undefined && (yield* storeValue(damaged)))
       return this.lastTest('the test with a damaged value', unnoticedDamage(damaged, check));
     if (this.awaitsTasks) return undefined;
+    if (others.length === 0) {
+      // Without the value, the test says that it could not be made.
+      yield* storeValue(damaged);
+      return this.lastTest('the test with damaged files', acceptedDamage(damaged, random));
+    }
     const alone = new Use(site, random.pick(others), 'quorum');
     // This call logs in, which needs a quorum.
     yield* alone.ask('KV/Range', {key: alone.key});

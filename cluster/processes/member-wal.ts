@@ -2,6 +2,7 @@
 import {must} from '../../base/assert.ts';
 import type {Fiber} from '../../base/env/fiber.ts';
 import {walFolder} from '../../server-core/datadir/offline-log.ts';
+import {parseWalName} from '../../server-core/wal/names.ts';
 import type {SimDisk} from '../../sim/disk.ts';
 import {type LogRecord, WalTail} from '../evidence/wal-tail.ts';
 import {textOf} from '../generator/bindings.ts';
@@ -10,6 +11,14 @@ import type {Use} from './use.ts';
 
 export const diskOf = ({site, member}: Use): SimDisk =>
   must(site.port.machines, 'the clock is virtual').machine(member).disk;
+
+const WAL = walFolder(DATA_DIR);
+
+/** Oldest first. */
+export function walNamesOn(disk: SimDisk): string[] {
+  const names = disk.paths().flatMap((path) => (path.startsWith(`${WAL}/`) ? path.slice(WAL.length + 1) : []));
+  return names.filter((name) => parseWalName(name) !== undefined);
+}
 
 export interface ReadWal {
   /** The member's commit index. */
@@ -24,7 +33,7 @@ export function* wholeWal(use: Use): Fiber<ReadWal | undefined> {
   const status = yield* use.ask('Maintenance/Status');
   if (status === undefined) return undefined;
   const index = Number(textOf(status['raftIndex'] ?? 0));
-  const tail = new WalTail(diskOf(use), walFolder(DATA_DIR));
+  const tail = new WalTail(diskOf(use), WAL);
   const records = tail.readAll();
   return records.some((one) => one.kind === 'entry' && one.entry.index >= index) ? {index, records, tail} : undefined;
 }

@@ -2,22 +2,15 @@
 // fill its disk, and too many keep it from starting. Source: the help of --max-wals; "etcd persistent storage files".
 import type {Fiber} from '../../base/env/fiber.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
-import {walFolder} from '../../server-core/datadir/offline-log.ts';
 import {parseWalName} from '../../server-core/wal/names.ts';
-import {DATA_DIR} from '../members/member-program.ts';
-import {diskOf, snapshotIndexes} from './member-wal.ts';
+import {diskOf, snapshotIndexes, walNamesOn} from './member-wal.ts';
 import {LONG_TIME_US, passLongTime} from './site.ts';
 import type {Use} from './use.ts';
 
-const WAL = `${walFolder(DATA_DIR)}/`;
 const DEFAULT_FILES_MAX = 5;
 
-/** The first index of each file, in ascending order. */
-function firstIndexes(use: Use): number[] {
-  const paths = diskOf(use).paths();
-  const names = paths.filter((path) => path.startsWith(WAL)).map((path) => path.slice(WAL.length));
-  return names.flatMap((name) => parseWalName(name)?.index ?? []).sort((a, b) => a - b);
-}
+/** The first index of each file, oldest first. */
+const firstIndexes = (use: Use): number[] => walNamesOn(diskOf(use)).flatMap((name) => parseWalName(name)?.index ?? []);
 
 /** etcd purges every 30 s, so this waits only if the member has more files than it should keep. */
 export function* wrongPurge(use: Use): Fiber<Finding[]> {

@@ -33,6 +33,12 @@ export const PROCESS_CHECKS = {
     'a healthy member revokes leases, compacts, notifies watchers, takes snapshots and purges files when that is due',
     'etcd documentation, "Maintenance" and "Lease API"; the help of each flag',
   ),
+  'damaged-files': ofProcess(
+    'A member *starts on damaged files*',
+    'a member refuses to start if a part of its log or its database is missing or has a wrong checksum',
+    'etcd documentation, "etcd persistent storage files"',
+    {harm: 'hidden'},
+  ),
   'recovered-panic': ofProcess(
     'A process *panicked* and recovered',
     'no request makes the code of etcd panic',

@@ -149,6 +149,15 @@ export const PROCESS_RULES = {
     'A local call waits for a quorum',
     ({call}) => call,
   ),
+  'damage-accepted': named(
+    rule(
+      'damaged-files',
+      ({member, damage}: Names<'member' | 'damage'>) =>
+        `${member} started and served clients, although it had ${damage}`,
+    ),
+    'A member starts on damaged files',
+    ({damage}) => damage,
+  ),
   'never-at-rest': rule(
     'liveness',
     ({events, seconds}: Numbers<'events' | 'seconds'>) =>

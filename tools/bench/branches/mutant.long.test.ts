@@ -150,6 +150,7 @@ describe.runIf(path)('the branches of 3.7.5', () => {
       [CHECKPOINTS, 'lessor.go', 779, 'task-not-done: the checkpoint of a lease'],
       [{...SMALL_WALS, snapshotCount: 15}, 'wal.go', 914, 'needed-wal-purged: undefined'],
       [SMALL_WALS, 'wal.go', 936, 'task-not-done: the purge of old WAL files'],
+      [PLAN.cluster, 'decoder.go', 138, 'damage-accepted: a changed bit in an entry of its WAL'],
       [PERIODIC, 'corrupt.go', 250, 'task-not-done: the alarm for a damaged value'],
       [COMPACTIONS, 'corrupt.go', 373, 'task-not-done: the alarm for a damaged value'],
     ])('%#: with settings that need the code', async (cluster, file, line, found) => {
