@@ -34,7 +34,7 @@ test('the causes and the costs are chosen separately, and a command takes only w
     failOnCost: true,
   });
   expect(() => parsed('pull-request --fail-on warning')).toThrow('Use any, new, undecided, cost, changed-behaviour.');
-  expect(() => parsed('upgrade --accept f.txt')).toThrow('Use config=KEY.');
+  expect(() => parsed('upgrade --accept warning=x')).toThrow('Use NAME, config=KEY.');
 });
 
 test.each([

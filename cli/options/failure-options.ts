@@ -45,6 +45,17 @@ const FAIL_ON = {
     field: 'failOnDifference',
     old: '--fail-on-difference <what>',
   },
+  notice: {
+    form: 'notice',
+    meaning:
+      "a patch that etcd's guide demands first, a known bug that only the target has, or TLS that was not examined",
+    field: 'failOnNotice',
+  },
+  newerPatch: {
+    form: 'newer-patch',
+    meaning: 'a patch of the target that is newer than this etcdsim; this asks the server of releases',
+    field: 'failOnNewerPatch',
+  },
   race: {form: 'race=FUNCTIONS', meaning: 'this data race, and no other one', field: 'failOnRace'},
   finding: {
     form: 'finding=WHAT',
@@ -54,12 +65,21 @@ const FAIL_ON = {
 } as const satisfies Record<string, Value>;
 
 const FILE = 'FILE';
+const NAME = 'NAME';
+/** They take any text that no other value takes. */
+const isFree = (form: string): boolean => form === FILE || form === NAME;
 
 const ACCEPT = {
   file: {
     form: FILE,
     meaning: 'the causes in one file, whose lines `etcdsim known-bugs accept` prints',
     field: 'accept',
+  },
+  name: {
+    form: NAME,
+    meaning: 'the condition or notice that the answer names so; CLUSTER:NAME is only for that cluster',
+    field: 'acceptedNames',
+    isRepeatable: true,
   },
   warning: {
     form: 'warning=RULE',
@@ -107,7 +127,7 @@ const nameIn = (text: string): string => text.replace(/=.*/s, '');
 function addOption(command: Command, {long, purpose, values, split}: ValuesOption): Command {
   const forms = values.map(({form}) => form);
   const meanings = values.map(({form, meaning}) => `${form}: ${meaning}`).join('. ');
-  const words = forms.filter((form) => form !== FILE).map((form) => form.replace(/=.*/, '='));
+  const words = forms.filter((form) => !isFree(form)).map((form) => form.replace(/=.*/, '='));
   const flags = `${long} <${forms.includes(FILE) ? 'file|what' : 'what'}>`;
   const option = optionWithValues(flags, `${purpose}; may be repeated. ${meanings}`, words).argParser((text) => {
     for (const word of split(text)) store(command, values, word);
@@ -127,9 +147,9 @@ function addOption(command: Command, {long, purpose, values, split}: ValuesOptio
 function store(command: Command, values: readonly Value[], word: string): void {
   const [, name, text] = /^([a-z-]+)=(.+)$/s.exec(word) ?? [];
   const named = values.find(({form}) => (name === undefined ? form === word : form.startsWith(`${name}=`)));
-  const value = named ?? values.find(({form}) => form === FILE);
+  const value = named ?? values.find(({form}) => form === FILE || (form === NAME && name === undefined));
   if (value === undefined) throw new InvalidArgumentError(`Use ${values.map(({form}) => form).join(', ')}.`);
-  const given = value.form === FILE || value.field === CAUSES ? word : text;
+  const given = isFree(value.form) || value.field === CAUSES ? word : text;
   const stored = value.isRepeatable === true ? collect(given ?? '', command.getOptionValue(value.field)) : given;
   command.setOptionValueWithSource(value.field, stored ?? true, 'cli');
 }

@@ -7,7 +7,9 @@ import {describe, expect, test} from 'vitest';
 import {findNpms, findPostgres, findRealBinaries} from '../../base/testing/outside.ts';
 import {PASSWORD, PostgresServer} from '../../commands/campaign/queue/testing/postgres-server.ts';
 import {startMirror} from '../../deployment/binaries/testing/mirror.ts';
+import {newestOf} from '../../server-core/release/released.ts';
 import {CiSystem, EXAMPLES, exampleFile} from '../testing/ci-system.ts';
+import {fleetOf} from '../testing/fleet.ts';
 
 // The seeds end each campaign, so a slow machine changes nothing.
 const SMALL = {SCENARIOS: 'healthy --for 100ms --members 1 --release 3.5 --seeds 1..4 --jobs 1', MIN_RUNS: '4'};
@@ -150,6 +152,20 @@ describe.each(npms)('npm %s', (_major, npm) => {
         expect(readdirSync(join(prow.folder, 'artifacts/etcdsim'))).not.toContain(name);
     },
   );
+
+  test('GitHub: the upgrades of a fleet, and a patch that etcdsim does not know', async ({onTestFinished}) => {
+    const mirror = await startMirror();
+    onTestFinished(() => mirror.close());
+    const repository = {'clusters.yaml': fleetOf({a: newestOf('3.6'), b: newestOf('3.6')})};
+    const ci = newSystem({variables: {RENDER: 'cat clusters.yaml', ETCDSIM_MIRROR: mirror.url}, repository});
+    onTestFinished(() => ci.remove());
+    const job = await ci.github('github-upgrade.yml', 'upgrade');
+    expect(job).toEqual(ends(0, 'PASSED  2 clusters: 2 up to date'));
+    expect(fileOf(job, 'report/junit.xml')).toContain('name="b/store"');
+    const next = newestOf('3.6').replace(/\d+$/, (patch) => Number(patch) + 1);
+    mirror.files.set(`/v${next}/SHA256SUMS`, Buffer.from('sums'));
+    expect(await ci.github('github-upgrade.yml', 'upgrade')).toEqual(ends(1, `newer-patch-${next}`));
+  });
 
   test('the first job also takes a tarball, by its path in the repository or by its URL', async ({onTestFinished}) => {
     const file = 'github-nightly.yml';

@@ -3,7 +3,7 @@ import type {Command} from 'commander';
 import {Option} from 'commander';
 import {METHODS, PROPERTIES, SIZES} from '../../deployment/steps/setting.ts';
 import type {Exits} from '../data-dir/data-dir-program.ts';
-import {addAccept} from '../options/failure-options.ts';
+import {addAccept, addFailOn} from '../options/failure-options.ts';
 import {withOldName} from '../options/old-names.ts';
 import {addRealTime, binaryOption, hiddenOption, jobsOption, listedOption, seedsOption} from '../options/options.ts';
 import {collect} from '../options/values.ts';
@@ -38,11 +38,11 @@ export function addUpgrade(program: Command, exits: Exits): void {
     .optionsGroup('Your cluster:')
     .option(
       '--config <file>',
-      'how the members are started: a static pod, StatefulSet, Compose file, systemd unit, environment file, configuration file or command line. You can repeat the option',
+      'how the members are started: a static pod, StatefulSet, Compose file, systemd unit, environment file, configuration file or command line; - reads it from a pipe. You can repeat the option, also for several clusters',
       collect,
       [],
     );
-  addAccept(command, ['config'])
+  command
     .option(
       '--data-dir <dir,…>',
       'data directories of your members, or archives of them (tar, tar.gz, zip); they are only read. You can repeat the option',
@@ -62,14 +62,18 @@ export function addUpgrade(program: Command, exits: Exits): void {
     .addOption(oldHistory)
     .addOption(listedOption('--use <name,…>', 'what clients do', PROPERTIES.use, 'default: all'))
     .option('--flags <flags>', "flags of your members, as in '--quota-backend-bytes=8000000000 --pre-vote'");
-  withEndpointOptions(command)
+  withEndpointOptions(command).optionsGroup('In CI:');
+  addFailOn(addAccept(command, ['name', 'config']), ['notice', 'newerPatch'])
     .optionsGroup('Runs:')
     .addOption(seedsOption('for each kind of cluster; default: 1..1'))
     .addOption(jobsOption())
     .optionsGroup('Output:')
     .addOption(steps)
     .addOption(oldPlan)
-    .option('--out <file|dir>', 'also write a page with answer and steps (FILE.html, or DIR/upgrade.html)')
+    .option(
+      '--out <file|dir>',
+      'also write a page with answer and steps (FILE.html, or DIR/upgrade.html and DIR/junit.xml)',
+    )
     .option('--json', 'print one JSON document')
     .optionsGroup('Real etcd:')
     .addOption(binaryOption('also run the routes on real binaries, which then decide; give the etcd of each release'))

@@ -17,6 +17,7 @@ import {pathThrough, stagesFrom} from '../../deployment/steps/route.ts';
 import type {Allowed, Method, Property, Setting} from '../../deployment/steps/setting.ts';
 import {METHODS, PROPERTIES, SIZES, sizeValueOf} from '../../deployment/steps/setting.ts';
 import type {Upgrade} from '../../deployment/steps/upgrade.ts';
+import {minorOf} from '../../server-core/release/release.ts';
 import {
   isNewerThanTables,
   modelOf,
@@ -36,13 +37,14 @@ export interface QuestionGiven extends ReleasesGiven, ConfigGiven, DataGiven {
   readonly use?: string;
 }
 
-interface Question {
+export interface Question {
   readonly upgrade: Upgrade;
   readonly allowed: Allowed;
   readonly data: UserData | undefined;
   readonly states: readonly ClusterState[];
   /** Present if the route is that of a change that has begun. */
   readonly way?: Way | undefined;
+  readonly isUpToDate?: true;
   /** The releases that were added to the route. */
   readonly addedStops: readonly string[];
   /** Sentences about the inputs. */
@@ -100,10 +102,19 @@ export async function questionOf(
   });
   const targets = given.via === undefined ? [to, normalizeRelease(context.typedTo ?? to)] : [];
   const way = targets.map((target) => wayTo(target, from, states)).find(Boolean);
-  if (way === undefined && !needsRuns(states, way)) {
-    const route = [...new Set([present, ...next])].map((release) => ({release}));
+  const isUpToDate = needsRuns(states, way) && hasTarget(present, next, context.typedTo);
+  if (way === undefined && (isUpToDate || !needsRuns(states, way))) {
+    const route = [...new Set(isUpToDate ? [present] : [present, ...next])].map((release) => ({release}));
     const upgrade = {route, now: present, by: methodOf(given.by), flags: ownFlags(given), ...(facts && {facts})};
-    return {upgrade, allowed: {}, data: undefined, states, addedStops: [], notes: uncompared};
+    return {
+      upgrade,
+      allowed: {},
+      data: undefined,
+      states,
+      addedStops: [],
+      notes: uncompared,
+      ...(isUpToDate && {isUpToDate}),
+    };
   }
   if (way === undefined && read !== undefined && facts !== undefined) requireRelease(facts, present);
   // A run begins its own downgrade job, which these files have already. The surveys have whole WALs, which no run needs.
@@ -113,6 +124,13 @@ export async function questionOf(
   const stops = stagesFrom(upgrade.route, upgrade.now).map(({release}) => release);
   const addedStops = stops.slice(1, -1).filter((release) => !next.includes(release));
   return {upgrade, allowed, data, states, way, addedStops, notes: [...(data?.notes ?? []), ...uncompared]};
+}
+
+/** A minor means its newest patch, and a cluster can have a newer one than etcdsim knows. */
+function hasTarget(present: string, [target, ...others]: readonly string[], typedTo = ''): boolean {
+  if (target === undefined || others.length > 0) return false;
+  const isNewer = minorOf(present) === normalizeRelease(typedTo) && isNewerThanTables(present);
+  return present === target || (isNewer && !isNewerThanTables(target));
 }
 
 const sizesGiven = ({members}: QuestionGiven): number[] | undefined =>

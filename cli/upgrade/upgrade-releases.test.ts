@@ -52,7 +52,6 @@ test.each([
   [{from: '3.5.16', kubernetes: '1.99'}, 'known for 1.29 to 1.37'],
   [{from: '3.5.16', kubernetes: 'v1.33.1+k3s1'}, "only kubeadm's etcd is known"],
   [{from: '3.5.16', to: '3.6', kubernetes: '1.34'}, 'given twice'],
-  [{from: '3.5.16', kubernetes: '1.32.0'}, 'nothing to try'],
 ])('upgrade %j is rejected', (typed, message) => {
   expect(() => withExactReleases(typed, [])).toThrow(message);
 });
@@ -61,7 +60,7 @@ const MAIN = '3.8.0-alpha.0';
 
 const routeOf = async (typed: PathGiven, binaries: readonly string[] = []): Promise<string> => {
   const {given} = withExactReleases({...typed, by: 'in-place', config: []}, [], binaries);
-  const {upgrade} = await questionOf(given, [], {binaries});
+  const {upgrade} = await questionOf(given, [], {binaries, typedTo: typed.to});
   return upgrade.route.map(({release}) => release).join();
 };
 
@@ -83,9 +82,17 @@ test.each<[PathGiven, string[], string]>([
 test.each([
   [{from: NEWEST_37, to: '3.9.2'}, 'that skips 3.8'],
   [{from: '3.10.0', to: NEWEST_37}, 'that skips 3.9'],
-  [{from: NEWEST_37, to: NEWEST_37}, 'has this release already'],
+  [{from: NEWEST_37, via: NEWEST_37, to: NEWEST_37}, 'has this release already'],
 ])('%j has no route', async (typed, message) => {
   await expect(routeOf(typed)).rejects.toThrow(message);
+});
+
+test.each([
+  [{from: NEWEST_37, to: NEWEST_37}, NEWEST_37],
+  [{from: '3.5.16', kubernetes: '1.32.0'}, '3.5.16'],
+  [{from: '3.7.99', to: '3.7'}, '3.7.99'],
+])('%j is up to date', async (typed, route) => {
+  expect(await routeOf(typed)).toBe(route);
 });
 
 test('the image is the start, unless --from gives another', () => {

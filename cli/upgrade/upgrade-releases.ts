@@ -3,7 +3,7 @@ import {InputError} from '../../base/input-error.ts';
 import {etcdOfKubernetes, isKubernetesVersion} from '../../commands/upgrade/kubeadm.ts';
 import type {MemberConfig} from '../../deployment/config/member-config.ts';
 import type {LiveCluster} from '../../deployment/examination/live/read-cluster.ts';
-import {distinctReleases, presentRelease} from '../../deployment/examination/member-releases.ts';
+import {presentRelease} from '../../deployment/examination/member-releases.ts';
 import {releaseNamed} from '../../library/file/release-range.ts';
 import {minorOf, numbersOf, versionOf} from '../../server-core/release/release.ts';
 import {
@@ -34,7 +34,6 @@ export function withExactReleases<Given extends ReleasesGiven>(
   const wanted = {...given, ...ofKubernetes(given, notes)};
   const {release: from, notes: assumed} = presentRelease({live, configs, release: wanted.from});
   notes.push(...assumed);
-  const mayBeHalfWay = live !== undefined || distinctReleases(configs).length > 1;
   const named = {was: wanted.was, from, via: wanted.via, to: wanted.to};
   const exact: Record<string, string> = {};
   const route: string[] = [];
@@ -49,17 +48,6 @@ export function withExactReleases<Given extends ReleasesGiven>(
     }
     exact[name] = route.slice(first).join();
   }
-  if (
-    from !== undefined &&
-    exact['from'] === exact['to'] &&
-    wanted.via === undefined &&
-    notes.length > 0 &&
-    !mayBeHalfWay &&
-    given.by !== 'restoring'
-  )
-    throw new InputError(
-      `upgrade: nothing to try, because start and target are both etcd ${exact['to']}. ${notes.join(' ')}`,
-    );
   return {given: {...given, ...exact}, notes};
 }
 

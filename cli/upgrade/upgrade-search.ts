@@ -3,6 +3,7 @@ import {printable} from '../../base/printable.ts';
 import type {UpgradeAnswer} from '../../commands/upgrade/answer.ts';
 import {answerUpgrade} from '../../commands/upgrade/answer.ts';
 import {verdictOf} from '../../commands/upgrade/document/verdict.ts';
+import {type Remember, upgradeForRuns} from '../../commands/upgrade/remember.ts';
 import {answerFromSnapshot} from '../../commands/upgrade/snapshot-answer.ts';
 import type {UserData} from '../../deployment/data/user-data.ts';
 import {largestDatabase, SLOW_BYTES} from '../../deployment/data/user-data.ts';
@@ -18,12 +19,24 @@ interface Search {
   readonly seeds: SeedRange;
   readonly threadCount: number;
   /** What the inputs show without a run. */
-  readonly beforeRuns: UpgradeAnswer;
+  readonly beforeRuns: () => UpgradeAnswer;
   /** They can overrule a failure of the model. */
   readonly hasBinaries: boolean;
+  readonly remember: Remember;
 }
 
 export async function searched(upgrade: Upgrade, search: Search): Promise<UpgradeAnswer> {
+  const {data, allowed, seeds, remember} = search;
+  if (data !== undefined) return simulated(upgrade, search);
+  // The question has the names of one cluster, so it is not kept with the result.
+  const found = await remember({upgrade: upgradeForRuns(upgrade), allowed, seeds}, async () => {
+    const {upgrade: _asked, ...result} = await simulated(upgrade, search);
+    return result;
+  });
+  return {...found, upgrade};
+}
+
+async function simulated(upgrade: Upgrade, search: Search): Promise<UpgradeAnswer> {
   const {data, allowed, seeds, threadCount, beforeRuns, hasBinaries} = search;
   const progress = new Progress(1);
   let hasTold = !showsProgress();
@@ -31,7 +44,8 @@ export async function searched(upgrade: Upgrade, search: Search): Promise<Upgrad
     if (!hasTold) progress.note(printable(`So far: ${verdict} The search continues.`));
     hasTold = true;
   };
-  if (beforeRuns.safety.startsWith('not-safe')) tell(verdictOf(beforeRuns, {}).headline);
+  const early = hasTold ? undefined : beforeRuns();
+  if (early?.safety.startsWith('not-safe') === true) tell(verdictOf(early, {}).headline);
   const options = {
     seeds: seeds.last - seeds.first + 1,
     firstSeed: seeds.first,

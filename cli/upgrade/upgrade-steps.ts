@@ -7,7 +7,7 @@ import {folderForFiles} from '../output/files-folder.ts';
 import {screenLines, type WrittenScript, writeScript} from '../output/steps-output.ts';
 
 /** They are no reasons for the verdict. */
-const BACKGROUND: readonly AnswerSection['name'][] = ['read', 'changes', 'cost', 'scope'];
+const BACKGROUND: readonly AnswerSection['name'][] = ['read', 'changes', 'cost', 'gate', 'scope'];
 
 /** Undefined: the answer has no steps. */
 export function writeUpgradeScript(

@@ -101,7 +101,11 @@ export function unreplayedAdvice({history, log, release}: Outage, {shown}: Recov
   const [first, last] = [shown.keptIndex + 1, log.committedIndex];
   const holder = history.find((input) => (input.log?.firstIndex ?? Infinity) <= first && log.sharedEnd(input) >= last);
   if (holder === undefined || log.changeCount(shown.keptIndex, last) === 0) return [];
-  const what = `The WAL of ${holder.path} still has the lost entries ${grouped(first)} to ${grouped(last)}`;
+  const lost = `lost entries ${grouped(first)} to ${grouped(last)}`;
+  // A newer .snap file proves that entries were committed, but does not contain them.
+  const readableCount = [...log.between(shown.keptIndex, last)].length;
+  if (readableCount === 0) return [`The ${lost} are in no input.`];
+  const what = `The WAL of ${holder.path} still has ${readableCount <= last - first ? `${grouped(readableCount)} of ` : ''}the ${lost}`;
   return [
     `${what}, but cannot be replayed: ${whyNoReplay(holder, release)}. \`etcdsim data-dir inspect --full\` prints their requests from the unpacked directory.`,
   ];

@@ -55,6 +55,8 @@ export interface UnknownRelease {
 export interface UpgradeAnswer {
   readonly safety: Safety;
   readonly upgrade: Upgrade;
+  /** The cluster has the target already, so nothing was tried. */
+  readonly isUpToDate?: true;
   /** What the user's inputs show about the cluster. */
   readonly facts?: ClusterFacts;
   /** The configurations of the user's members, their changes for each release on the way, and what happens without these. */

@@ -9,9 +9,13 @@ import {costOf} from './cost.ts';
 import {withRenewedLists} from './outdated-lists.ts';
 import type {ReleaseNotes} from './release-notes.ts';
 import {releaseNotes} from './release-notes.ts';
+import {flagsForRuns, REMEMBER_NOTHING, type Remember} from './remember.ts';
 
 /** The notes are about the requested route, with a second set for a recommended route of other releases. Only a route that passes has a cost. */
-export async function completeAnswer(given: UpgradeAnswer): Promise<UpgradeAnswer> {
+export async function completeAnswer(
+  given: UpgradeAnswer,
+  remember: Remember = REMEMBER_NOTHING,
+): Promise<UpgradeAnswer> {
   const sizes = sizesOf(given);
   const isRestore = given.upgrade.by === 'restoring';
   const answer = isRestore ? given : withRenewedLists(given, sizes);
@@ -30,7 +34,9 @@ export async function completeAnswer(given: UpgradeAnswer): Promise<UpgradeAnswe
   if (first === undefined || recommended === undefined || states.some(({preventsVerdict}) => preventsVerdict))
     return noted;
   const {by, flags} = upgrade;
-  const cost = await costOf([first, ...others], {by, flags}, Number(sizeValueOf(sizes[0] ?? 1)), facts?.meanEntryBytes);
+  const [memberCount, entryBytes] = [Number(sizeValueOf(sizes[0] ?? 1)), facts?.meanEntryBytes];
+  const question = {costOf: stages, by, flags: flagsForRuns(flags, advised), memberCount, entryBytes};
+  const cost = await remember(question, () => costOf([first, ...others], {by, flags}, memberCount, entryBytes));
   return {...noted, cost: {route: stages, ...cost}};
 }
 

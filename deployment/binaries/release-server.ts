@@ -107,6 +107,13 @@ export class ReleaseServer {
     throw this.failure(`${shown} redirects more than ${REDIRECT_COUNT_MAX} times`);
   }
 
+  /** For a small file. Throws InputError. */
+  async has(path: string): Promise<boolean> {
+    const remote = await this.open(path);
+    for await (const _ of remote?.chunks ?? []) break;
+    return remote !== undefined;
+  }
+
   async close(): Promise<void> {
     await Promise.all([this.dispatcher.destroy(), this.direct.destroy()]);
   }

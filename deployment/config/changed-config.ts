@@ -12,7 +12,7 @@ import {typeOfKey} from './file-keys.ts';
 import type {ImageChange} from './image-change.ts';
 import {imageChangeOf} from './image-change.ts';
 import type {ConfigSetting, MemberConfig, Source} from './member-config.ts';
-import {configsOf} from './read-config.ts';
+import {readAgain} from './read-config.ts';
 import {freeName, harmedIn, isReferred, renaming, withNewReferences} from './references.ts';
 import type {Remark} from './rules.ts';
 import {countingSettings, isOn, readingOf, usesFile} from './rules.ts';
@@ -189,7 +189,7 @@ function withTexts(
   image: string | undefined,
 ): {changed: MemberConfig; diffs: FileDiff[]} {
   const files = config.files.map((file, i) => (texts[i] === file.text ? file : {...file, text: texts[i] ?? ''}));
-  const read = must(configsOf(files, false, config.choices)[config.part], 'a changed configuration is one');
+  const read = readAgain(config, files);
   const changed =
     read.image === undefined || image === undefined ? read : {...read, image: {...read.image, name: image}};
   const diffs = config.files.filter((file, i) => files[i] !== file).map((file) => diffOf(config, changed, file));

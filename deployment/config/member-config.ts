@@ -111,6 +111,10 @@ export interface Environment {
   readonly user?: string | undefined;
   /** It has ETCDCTL_API=2. */
   readonly selectsV2?: boolean;
+  /** Of Kubernetes. A static pod has none, because it uses the network of its machine. */
+  readonly namespace?: string | undefined;
+  /** It describes all pods of a workload, and not one of them. */
+  readonly isTemplate?: boolean;
 }
 
 /** What starts a member, where the form of its file does not say it all. */
@@ -145,6 +149,8 @@ export interface MemberConfig extends ConfigFile {
   readonly files: readonly ConfigFile[];
   /** Which of the members in that file it is, from 0. */
   readonly part: number;
+  /** Which of the containers, services or commands in that file it is, from 0. */
+  readonly entry: number;
   readonly runner: Runner | undefined;
   /** How many members are started from it, if the file says so. */
   readonly replicas: number | undefined;

@@ -1,6 +1,7 @@
 // deployment/config/read-config.ts: makes the configurations of members from the user's files.
 // Guarantee: whatever could give etcd a setting is in `settings` or in `unread`, or the file is rejected.
 import {basename, dirname, resolve} from 'node:path';
+import {assert, must} from '../../base/assert.ts';
 import {groupBy} from '../../base/group-by.ts';
 import {InputError} from '../../base/input-error.ts';
 import {flagNamed} from '../../server-core/release/flags.ts';
@@ -74,12 +75,24 @@ export function configsOf(files: readonly ConfigFile[], mayRead = false, choices
   return configs;
 }
 
+/** The same member in changed copies of its files. The others are not read, because one file can have hundreds. */
+export function readAgain(
+  {part, entry, choices}: MemberConfig,
+  [main, ...others]: readonly ConfigFile[],
+): MemberConfig {
+  assert(main !== undefined, 'a member has a file');
+  const given = {free: others.toSorted((a, b) => rankOf(a) - rankOf(b)), mayRead: false};
+  const files = new NamedFiles(main, given);
+  const contents = must(readersOf(main, given)[entry]?.(files), 'a changed configuration is one');
+  return memberOf(contents, files, {part, entry}, choices);
+}
+
 function membersIn(main: ConfigFile, given: GivenFiles, choices: ConfigChoices): MemberConfig[] {
   const members: MemberConfig[] = [];
-  for (const read of readersOf(main, given)) {
+  for (const [entry, read] of readersOf(main, given).entries()) {
     const files = new NamedFiles(main, given);
     const contents = read(files);
-    if (contents !== undefined) members.push(memberOf(contents, files, members.length, choices));
+    if (contents !== undefined) members.push(memberOf(contents, files, {part: members.length, entry}, choices));
   }
   if (members.length > 0) return members;
   const part =
@@ -162,7 +175,12 @@ function withEnvironment(contents: Contents, files: NamedFiles): Contents {
 /** For an image whose tag names no release. */
 const BEFORE_AND_AFTER_DISTROLESS = ['3.5.6', '3.5.7'];
 
-function memberOf(contents: Contents, named: NamedFiles, part: number, choices: ConfigChoices): MemberConfig {
+function memberOf(
+  contents: Contents,
+  named: NamedFiles,
+  place: Pick<MemberConfig, 'part' | 'entry'>,
+  choices: ConfigChoices,
+): MemberConfig {
   const {image, runner, around = named, onHost = (path: string) => path} = contents;
   const {files, missingFiles, commands} = named;
   const main = files[0] as ConfigFile;
@@ -211,7 +229,7 @@ function memberOf(contents: Contents, named: NamedFiles, part: number, choices: 
     files: files.map(({path, form}) => ({path, form})),
     settings: settings.map(({span: _span, ...setting}) => setting),
   });
-  return {...main, ...known, part, files, settings, image, environment: contents, commands, choices, toJSON};
+  return {...main, ...known, ...place, files, settings, image, environment: contents, commands, choices, toJSON};
 }
 
 type Places = Pick<MemberConfig, 'name' | 'dataDir' | 'walDir' | 'tls' | 'peerTls' | 'clientUrls'>;

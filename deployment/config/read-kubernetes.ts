@@ -1,6 +1,7 @@
 // deployment/config/read-kubernetes.ts: reads objects of Kubernetes: a static pod, or a StatefulSet with the
 // ConfigMaps and Secrets that it names. Kubernetes: "Define Dependent Environment Variables".
 import type {Node} from 'yaml';
+import {groupBy} from '../../base/group-by.ts';
 import {argumentsAt} from './command.ts';
 import {expanded, expandedText} from './expand.ts';
 import {CONTAINER, LIFECYCLE, noteKeys, POD, STATEFUL_SET} from './known-keys.ts';
@@ -22,13 +23,17 @@ export interface KubernetesObject {
   readonly name: string | undefined;
 }
 
-const INDEXES = new WeakMap<ConfigFile, ReadonlyMap<string, KubernetesObject>>();
+const INDEXES = new WeakMap<ConfigFile, ReadonlyMap<string, readonly KubernetesObject[]>>();
 
-/** Each variable of each container can name an object. */
-function objectNamed(file: ConfigFile, kind: string, name: string): KubernetesObject | undefined {
-  const index = INDEXES.get(file) ?? new Map(objectsIn(file).map((one) => [`${one.kind} ${one.name}`, one]));
+const namespaceOf = ({tree, node}: KubernetesObject): string | undefined => tree.text(node, 'metadata', 'namespace');
+
+/** Each variable of each container can name an object. An object without a namespace gets the one that it is applied to. */
+function objectNamed(file: ConfigFile, key: string, namespace: string | undefined): KubernetesObject | undefined {
+  const index = INDEXES.get(file) ?? groupBy(objectsIn(file), ({kind, name}) => `${kind} ${name}`);
   INDEXES.set(file, index);
-  return index.get(`${kind} ${name}`);
+  const named = index.get(key) ?? [];
+  const fits = (one: KubernetesObject): boolean => namespace === undefined || namespaceOf(one) === undefined;
+  return named.findLast((one) => namespaceOf(one) === namespace) ?? named.findLast(fits);
 }
 
 /** A new pod gets a new one of these. */
@@ -54,7 +59,7 @@ export function podSpecOf({tree, node, kind}: KubernetesObject): Node | undefine
 /** Undefined: a static pod that can be kubeadm's. The commands for that would stop the etcd of Kubernetes itself. */
 export function runnerOf(object: KubernetesObject): Runner | undefined {
   const {tree, node, kind, name} = object;
-  const namespace = tree.text(node, 'metadata', 'namespace');
+  const namespace = namespaceOf(object);
   const [owner] = tree.items(node, 'metadata', 'ownerReferences');
   const [ownerKind, ownerName] = kind === 'Pod' ? [tree.text(owner, 'kind'), tree.text(owner, 'name')] : [kind, name];
   if (ownerKind === 'StatefulSet' && ownerName !== undefined) return {kind: 'stateful-set', name: ownerName, namespace};
@@ -129,6 +134,8 @@ class PodContainer {
       ...contents,
       ...(isExcerpt ? {} : mounts.contents),
       runner,
+      namespace: runner && namespaceOf(object),
+      isTemplate: object.kind !== 'Pod',
       replicas: tree.text(object.node, 'spec', 'replicas'),
       onHost,
       workingDir: tree.text(container, 'workingDir'),
@@ -198,7 +205,7 @@ class PodContainer {
   /** The entries of a ConfigMap or a Secret; with `key`, only that one. Undefined: it is in none of the files. */
   private entriesOf(kind: 'ConfigMap' | 'Secret', name: string, key: string | undefined): Variable[] | undefined {
     const [found] = [this.tree.file, ...this.files.given('kubernetes')].flatMap(
-      (one) => objectNamed(one, kind, name) ?? [],
+      (one) => objectNamed(one, `${kind} ${name}`, namespaceOf(this.object)) ?? [],
     );
     if (found === undefined) return undefined;
     const {tree, node} = found;

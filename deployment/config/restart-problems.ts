@@ -3,12 +3,14 @@
 import {isIP} from 'node:net';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {START_CHANGES} from '../../server-core/release/ledger/start.ts';
-import {isSince} from '../../server-core/release/release.ts';
+import {isSince, minorOf} from '../../server-core/release/release.ts';
 import type {UserFlags} from '../steps/flags.ts';
 import {type ConfigSetting, type MemberConfig, placeOf} from './member-config.ts';
 import {countingSettings, isOn} from './rules.ts';
 
 export interface RestartProblem {
+  /** For --accept. Absent: it must be repaired. */
+  readonly name?: string;
   /** Undefined: for every cluster. */
   readonly condition: string | undefined;
   /** Sentences without a period. */
@@ -20,14 +22,15 @@ export interface RestartProblem {
 
 export const DATA_MUST_SURVIVE = 'the data must survive the upgrade';
 
-const onNoVolume = (folder: string): RestartProblem => ({
+const onNoVolume = (name: string, folder: string): RestartProblem => ({
+  name,
   condition: DATA_MUST_SURVIVE,
   what: `${folder} is on no volume that outlasts the container`,
   advice: `Move ${folder} to a volume first, or each new container begins without data`,
   needsOtherFile: true,
 });
 
-export const DATA_ON_NO_VOLUME = onNoVolume('the data directory');
+export const DATA_ON_NO_VOLUME = onNoVolume('data-on-no-volume', 'the data directory');
 
 function losesLog({settings, environment}: MemberConfig): boolean {
   const dir = countingSettings(settings).findLast(({name}) => name === 'wal-dir')?.value ?? '';
@@ -37,7 +40,7 @@ function losesLog({settings, environment}: MemberConfig): boolean {
 export function restartProblemsOf(configs: readonly MemberConfig[]): RestartProblem[] {
   return [
     ...(configs.some(({losesData}) => losesData) ? [DATA_ON_NO_VOLUME] : []),
-    ...(configs.some(losesLog) ? [onNoVolume('the folder of --wal-dir')] : []),
+    ...(configs.some(losesLog) ? [onNoVolume('wal-on-no-volume', 'the folder of --wal-dir')] : []),
   ];
 }
 
@@ -81,6 +84,7 @@ const USES: readonly {readonly flag: string; readonly endsIn: string; readonly p
     flag: 'enable-v2',
     endsIn: '3.6.0',
     problem: {
+      name: 'v2-api-in-3.6',
       condition: 'the v2 API has keys or clients, as enable-v2 suggests',
       what: '3.6 has no v2 API, and does not start on its keys',
       advice:
@@ -91,6 +95,7 @@ const USES: readonly {readonly flag: string; readonly endsIn: string; readonly p
     flag: 'experimental-enable-v2v3',
     endsIn: '3.6.0',
     problem: {
+      name: 'v2v3-in-3.6',
       condition: 'clients use the v2 API, as experimental-enable-v2v3 suggests',
       what: '3.6 has no v2 API',
       advice: 'Move all clients of the v2 API to the v3 API first',
@@ -114,7 +119,8 @@ export function problemsOfTalos(configs: readonly MemberConfig[], releases: read
   const problemOf = (release: string | undefined, flags: string, remedy: string): RestartProblem[] => {
     const what = `${release} does not start with the flags that Talos adds`;
     const condition = `your Talos passes ${flags}`;
-    return release === undefined ? [] : [{condition, what, advice: `${remedy} (siderolabs/talos#13404), or ${what}`}];
+    const advice = `${remedy} (siderolabs/talos#13404), or ${what}`;
+    return release === undefined ? [] : [{name: `talos-flags-in-${minorOf(release)}`, condition, what, advice}];
   };
   const older = next.find((one) => isSince(now, '3.6.0') && !isSince(one, '3.6.0'));
   const newer = next.find((one) => !isSince(now, '3.7.0') && isSince(one, '3.7.0'));

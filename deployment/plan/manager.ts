@@ -26,8 +26,8 @@ export interface ManagerLines extends Stopping {
   readonly inspect?: string | undefined;
   /** It does not wait until the member serves. */
   readonly start: (isChanged: boolean) => PlanLine[];
-  /** What to do by hand. */
-  readonly replace: (release: string) => string;
+  /** What to do by hand. `isStopped`: a step has stopped the member, which is the default. */
+  readonly replace: (release: string, isStopped?: boolean) => string;
   /** Keeps the file of a stopped member under that suffix, for a rollback, unless an earlier try has done so. */
   readonly keep?: (suffix: string) => PlanLine[];
   /** The same for a running member. */
@@ -63,9 +63,12 @@ const systemd = ({unit, reloads, engine, tagVariable}: Of<'systemd'>): ManagerLi
   log: `journalctl -u ${word(unit)} -n ${LOG_LINES} -o cat --no-pager`,
   stop: [shell(`systemctl stop ${word(unit)}`)],
   start: (isChanged) =>
-    [...(reloads && isChanged ? ['systemctl daemon-reload'] : []), `systemctl start --no-block ${word(unit)}`].map(
-      shell,
-    ),
+    [
+      ...(reloads && isChanged ? ['systemctl daemon-reload'] : []),
+      // After a crash loop, systemd's start limit also refuses a manual start, and --no-block would hide that.
+      `systemctl reset-failed ${word(unit)} 2>/dev/null || true`,
+      `systemctl start --no-block ${word(unit)}`,
+    ].map(shell),
   replace: (release) => {
     if (tagVariable !== undefined) return `set ${tagVariable} to v${release}`;
     return engine === undefined ? `replace the binary by etcd ${release}` : replaceImage(release);
@@ -94,7 +97,7 @@ function staticPod({manifest}: Of<'static-pod'>): ManagerLines {
     stop: [`manifest=${word(manifest)}`, `[ ! -e "$manifest" ] || mv -b "$manifest" ${word(parked)}`].map(shell),
     hasStopped: `running=$(crictl ps --quiet --name '^etcd$') && [ -z "$running" ]`,
     start: () => [`manifest=${word(manifest)}`, `[ -e "$manifest" ] || mv ${word(parked)} "$manifest"`].map(shell),
-    replace: (release) => `${replaceImage(release)}, in ${parked}`,
+    replace: (release, isStopped = true) => `${replaceImage(release)}, in ${isStopped ? parked : manifest}`,
     backUp: (suffix) => keep(manifest, suffix),
     keep: (suffix) => keep(parked, suffix),
     putBack: (suffix) => [shell(`cp ${word(`${parked}.${suffix}`)} ${word(parked)}`)],

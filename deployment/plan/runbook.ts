@@ -48,6 +48,7 @@ interface Contents {
   readonly variables: Variables;
   readonly members: readonly {readonly name: string; readonly variables: Variables}[];
   readonly hasPassword: boolean;
+  readonly isTlsUnknown?: boolean;
   /** They are numbered from 1. */
   readonly parts: readonly Part[];
 }

@@ -5,7 +5,7 @@ import {listed} from '../../reports/format.ts';
 import {type Script, wrappedLine} from '../../reports/upgrade/upgrade-page.ts';
 import {word} from './lines.ts';
 import {chainLines, fitsAnyMember, type Group, type Runbook, type Step, stepsIn} from './runbook.ts';
-import {CLEAN_START, DRIVER_FUNCTIONS} from './shell/driver.ts';
+import {cleanStart, DRIVER_FUNCTIONS} from './shell/driver.ts';
 import {functionLines} from './shell/functions.ts';
 import {paragraphLines, usageLines, wholeList} from './step-list.ts';
 import {assignmentLines, CONSENTS, isPlaceholder, MEANINGS, type Variables} from './variables.ts';
@@ -140,7 +140,7 @@ export function scriptOf(runbook: Runbook): Script {
   const lines = [
     '#!/usr/bin/env bash',
     ...guide.map((line) => `#: ${line}`.trimEnd()),
-    CLEAN_START,
+    cleanStart(runbook.isTlsUnknown === true),
     '',
     ...defined('choose_member', [...assigned(variables), ...memberChoice(runbook)]),
     ...placed.flatMap(stepFunction),
@@ -154,5 +154,5 @@ export function scriptOf(runbook: Runbook): Script {
     ...functionLines(DRIVER_FUNCTIONS, Object.keys(DRIVER_FUNCTIONS).join(' ')),
     'main "$@"',
   ];
-  return {name, lines};
+  return {name, lines, preparation: introduction};
 }

@@ -13,7 +13,7 @@ const KUBEADM_MANIFEST = '/etc/kubernetes/manifests/etcd.yaml';
 
 /** The parts of an answer that describe the cluster. */
 export interface SiteInputs {
-  readonly upgrade: {readonly flags: UserFlags};
+  readonly upgrade: {readonly flags: UserFlags; readonly size?: {readonly counts: readonly number[]}};
   readonly facts?: ClusterFacts | undefined;
   readonly configs?: readonly MemberConfig[] | undefined;
   readonly states?: Site['states'];
@@ -21,14 +21,27 @@ export interface SiteInputs {
   readonly halfWay?: Site['halfWay'];
 }
 
+/** Undefined: a variable is in it, or it is only the address that the member listens on. */
+export const clientUrlOf = ({clientUrls: [url]}: MemberConfig): string | undefined =>
+  url === undefined || /[$%{]|\/\/(?:0\.0\.0\.0|\[::\])?:/.test(url) ? undefined : url.trim();
+
+/** Empty unless each member has a file of its own, with its name and a URL that no other has. */
+function membersIn(configs: readonly MemberConfig[], counts: readonly number[] = []): Site['members'] {
+  const named = configs.flatMap((config) =>
+    config.name === undefined || (config.replicas ?? 1) > 1 ? [] : {name: config.name, clientUrl: clientUrlOf(config)},
+  );
+  const [names, urls] = [named.map(({name}) => name), named.flatMap(({clientUrl}) => clientUrl ?? [])];
+  const isWhole = counts.length === 1 && [names, urls].every((all) => new Set(all).size === counts[0]);
+  return isWhole && named.length === counts[0] ? named : [];
+}
+
 export function siteOf(inputs: SiteInputs): Site {
   const {upgrade, facts, configs = [], states = [], restartProblems = [], halfWay} = inputs;
   const {flags} = upgrade;
   const [config] = configs;
-  const members = (facts?.members ?? []).map(({name, id, clientUrls}) => ({
-    name: name || id,
-    clientUrl: clientUrls[0],
-  }));
+  const members =
+    facts?.members?.map(({name, id, clientUrls}) => ({name: name || id, clientUrl: clientUrls[0]})) ??
+    membersIn(configs, upgrade.size?.counts);
   const [url] = [
     ...members.flatMap(({clientUrl}) => clientUrl ?? []),
     ...(flags['advertise-client-urls']?.split(',') ?? []),

@@ -1,4 +1,5 @@
 // deployment/plan/variables.ts: the variables that the steps read, and which of them the operator can set.
+import {posix} from 'node:path';
 import {filled} from '../../reports/wrap.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import type {MemberConfig} from '../config/member-config.ts';
@@ -70,7 +71,8 @@ export function clientVariables({tls}: Site, release: string): Variables {
 export const podNumberOf = ({name}: {readonly name: string}): string | undefined => /-(\d+)$/.exec(name)?.[1];
 
 /** `own`: the manager as the files of this member show it. */
-function managerVariables(manager: Manager, own: Manager | undefined, name: string): Variables {
+function managerVariables({manager, configs}: Site, own: Manager | undefined, name: string): Variables {
+  const onlyPod = configs.length === 1 && configs[0]?.replicas === 1 ? '0' : undefined;
   switch (manager.kind) {
     case 'systemd':
       return {unit: word(own?.kind === 'systemd' ? own.unit : manager.unit)};
@@ -81,7 +83,7 @@ function managerVariables(manager: Manager, own: Manager | undefined, name: stri
     case 'container':
       return {container: wordOr(own?.kind === 'container' ? own.name : undefined, 'CONTAINER')};
     case 'stateful-set':
-      return {pod: `${word(manager.name)}-${podNumberOf({name}) ?? '<NUMBER>'}`, namespace: '<NAMESPACE>'};
+      return {pod: `${word(manager.name)}-${podNumberOf({name}) ?? onlyPod ?? '<NUMBER>'}`, namespace: '<NAMESPACE>'};
     default:
       return {};
   }
@@ -102,13 +104,17 @@ export function ownerIn(configs: readonly MemberConfig[]): string {
   return others.length === 0 ? owner : '';
 }
 
-/** No file says where a relative path is on the host. */
-const absolute = (path: string | undefined): string | undefined =>
-  path?.startsWith('/') ? path.replace(/(?<=.)\/+$/, '') : undefined;
+/** Only Compose says where a relative path is on the host: next to its file, which the steps also name from their folder. */
+function folderWord(path: string | undefined, {manager}: Site, placeholder: string): string {
+  const isNextToFile = manager.kind === 'compose' && path !== undefined && !/^[/~$]/.test(path);
+  const whole = (isNextToFile ? posix.join(posix.dirname(manager.file), path) : path)?.replace(/(?<=.)\/+$/, '');
+  if (whole?.startsWith('/') === true) return word(whole);
+  return isNextToFile && whole !== undefined ? `"$PWD"/${word(whole)}` : `<${placeholder}>`;
+}
 
 export const machineVariables = (site: Site, facts: MachineFacts | undefined, name = ''): Variables => ({
-  dir: wordOr(absolute(facts?.dataDir), 'DATA-DIR'),
-  wal: site.wal === undefined ? "''" : wordOr(absolute(facts?.wal?.dir), 'WAL-DIR'),
+  dir: folderWord(facts?.dataDir, site, 'DATA-DIR'),
+  wal: site.wal === undefined ? "''" : folderWord(facts?.wal?.dir, site, 'WAL-DIR'),
   owner: word(ownerIn(facts?.configs ?? [])),
-  ...managerVariables(site.manager, facts?.manager, name),
+  ...managerVariables(site, facts?.manager, name),
 });

@@ -8,6 +8,7 @@ import {costAdvice, costCells, costWarningText, isOpenWarning, placeLines} from 
 import {DIFFERENTIAL, type DifferentialSummary} from '../baseline/differential-summary.ts';
 import {leftOutText} from '../baseline/differential-words.ts';
 import {counted} from '../format.ts';
+import {type JunitProblem, type JunitTest, xmlOf} from '../junit-xml.ts';
 import type {CampaignReport, ReportedCause, ReportedScenario} from './campaign-report.ts';
 import {causeText} from './cause-words.ts';
 import {isFailing, isViolation} from './failing.ts';
@@ -24,26 +25,6 @@ import {
   totalOf,
   wasInterrupted,
 } from './words.ts';
-
-/** `failure`: of etcd. `error`: the result cannot be trusted. `skipped`: no success, but no reason to fail either. */
-interface Problem {
-  readonly element: 'failure' | 'error' | 'skipped';
-  readonly type: string;
-  readonly message: string;
-  readonly text?: string;
-}
-
-interface Test {
-  readonly name: string;
-  readonly problem: Problem | undefined;
-  readonly seconds?: number;
-}
-
-interface Suite {
-  readonly name: string;
-  readonly className: string;
-  readonly tests: readonly Test[];
-}
 
 const VERDICT_TEST = 'every run has a verdict';
 
@@ -81,26 +62,20 @@ export function skippedJunitXml(message: string): string {
   return xmlOf([{name: 'etcdsim', className: 'etcdsim', tests}]);
 }
 
-function xmlOf(suites: readonly Suite[]): string {
-  return [
-    '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuites name="etcdsim" ${countsOf(suites.flatMap(({tests}) => tests))}>`,
-    ...suites.flatMap(suiteLines),
-    '</testsuites>\n',
-  ].join('\n');
-}
+const isRed = ({problem}: JunitTest): boolean => problem !== undefined && problem.element !== 'skipped';
 
-const isRed = ({problem}: Test): boolean => problem !== undefined && problem.element !== 'skipped';
+const skippedIfRed = (test: JunitTest): JunitTest => ({
+  ...test,
+  problem: test.problem && {...test.problem, element: 'skipped'},
+});
 
-const skippedIfRed = (test: Test): Test => ({...test, problem: test.problem && {...test.problem, element: 'skipped'}});
-
-const errorIf = (isWrong: boolean, message: string): Problem | undefined =>
+const errorIf = (isWrong: boolean, message: string): JunitProblem | undefined =>
   isWrong ? {element: 'error', type: 'campaign', message} : undefined;
 
-const NOT_RUN: Problem = {element: 'skipped', type: 'not run', message: 'not run'};
+const NOT_RUN: JunitProblem = {element: 'skipped', type: 'not run', message: 'not run'};
 
 /** The tests of the campaign itself. */
-function ownTests(causes: readonly ReportedCause[], report: CampaignReport): Test[] {
+function ownTests(causes: readonly ReportedCause[], report: CampaignReport): JunitTest[] {
   const {outcome, trust} = report;
   const runCount = totalOf(report, 'runCount');
   const runs = counted(runCount, 'run');
@@ -128,7 +103,7 @@ function ownTests(causes: readonly ReportedCause[], report: CampaignReport): Tes
 }
 
 /** If a change fails the job, the test of its result says so. */
-function problemOfChanges({change}: CampaignReport, differential: DifferentialSummary): Problem | undefined {
+function problemOfChanges({change}: CampaignReport, differential: DifferentialSummary): JunitProblem | undefined {
   const open = change?.differences.filter(({isAccepted}) => !isAccepted) ?? [];
   const leftOut = leftOutText(differential);
   if (open.length === 0) return leftOut === '' ? undefined : {...NOT_RUN, message: `left out: ${leftOut}`};
@@ -136,7 +111,7 @@ function problemOfChanges({change}: CampaignReport, differential: DifferentialSu
   return {element: 'skipped', type: 'changed behaviour', message, text: open.map(changeWithLine).join('\n')};
 }
 
-function problemOfCost(cost: CostSummary): Problem | undefined {
+function problemOfCost(cost: CostSummary): JunitProblem | undefined {
   const [message] = costWarningText(cost);
   if (message === undefined) return cost.comparedCount === 0 ? NOT_RUN : undefined;
   const lines = cost.differences
@@ -150,7 +125,7 @@ function problemOfCost(cost: CostSummary): Problem | undefined {
   };
 }
 
-function problemOfReplays(causes: readonly ReportedCause[], report: CampaignReport): Problem | undefined {
+function problemOfReplays(causes: readonly ReportedCause[], report: CampaignReport): JunitProblem | undefined {
   // No scenario has a cause of which only the small case fails.
   const onlyReplayed = problemOfCauses(
     causes.filter((cause) => runCountOf(cause) === 0),
@@ -164,7 +139,7 @@ function problemOfReplays(causes: readonly ReportedCause[], report: CampaignRepo
   return {element: counts ? 'failure' : 'skipped', type: 'replay', message};
 }
 
-function scenarioTests(row: ReportedScenario, causes: readonly ReportedCause[], report: CampaignReport): Test[] {
+function scenarioTests(row: ReportedScenario, causes: readonly ReportedCause[], report: CampaignReport): JunitTest[] {
   if (row.runCount === 0) return [...TEST_NAMES, VERDICT_TEST].map((name) => ({name, problem: NOT_RUN}));
   const own = causes.filter((cause) => runCountOf(cause, row.scenario) > 0);
   const tests = TEST_NAMES.map((name) => {
@@ -180,7 +155,7 @@ function problemOfCauses(
   causes: readonly ReportedCause[],
   report: CampaignReport,
   scenario?: string,
-): Problem | undefined {
+): JunitProblem | undefined {
   const [first] = causes;
   if (first === undefined) return undefined;
   const titleOf = (cause: ReportedCause) => `${statusWord(cause, report)}  ${cause.title}`;
@@ -205,7 +180,7 @@ function problemOfCauses(
 }
 
 /** Failed runs that are in no cause. */
-function problemOfRest(row: ReportedScenario, causes: readonly ReportedCause[]): Problem | undefined {
+function problemOfRest(row: ReportedScenario, causes: readonly ReportedCause[]): JunitProblem | undefined {
   const sum = (some: readonly ReportedCause[]) => some.reduce((all, one) => all + runCountOf(one, row.scenario), 0);
   const failed = row.violationCount - sum(causes.filter(isViolation));
   const accepted =
@@ -217,7 +192,7 @@ function problemOfRest(row: ReportedScenario, causes: readonly ReportedCause[]):
     : undefined;
 }
 
-function problemOfVerdicts(row: ReportedScenario, {trust}: CampaignReport): Problem | undefined {
+function problemOfVerdicts(row: ReportedScenario, {trust}: CampaignReport): JunitProblem | undefined {
   const {errorCount, unknownCount} = row;
   if (errorCount + unknownCount === 0) return undefined;
   const runs = (trust.undecidedRuns ?? []).filter(({scenario}) => scenario === row.scenario);
@@ -227,27 +202,4 @@ function problemOfVerdicts(row: ReportedScenario, {trust}: CampaignReport): Prob
     message: `${counted(errorCount, 'error')} of etcdsim, ${counted(unknownCount, 'run')} without a verdict`,
     text: runs.map(({seed, message = '', command = ''}) => `seed ${seed}: ${message}\n${command}`).join('\n'),
   };
-}
-
-function countsOf(tests: readonly Test[]): string {
-  const count = (element: Problem['element']) => tests.filter(({problem}) => problem?.element === element).length;
-  const time = tests.reduce((sum, {seconds = 0}) => sum + seconds, 0).toFixed(3);
-  return `tests="${tests.length}" failures="${count('failure')}" errors="${count('error')}" skipped="${count('skipped')}" time="${time}"`;
-}
-
-function suiteLines({name, className, tests}: Suite): string[] {
-  const cases = tests.map(({name: test, problem, seconds = 0}) => {
-    const start = `    <testcase classname="${xmlText(className)}" name="${test}" time="${seconds.toFixed(3)}"`;
-    if (problem === undefined) return `${start}/>`;
-    const {element, type, message, text = ''} = problem;
-    return `${start}>\n      <${element} type="${xmlText(type)}" message="${xmlText(message)}">${xmlText(text)}</${element}>\n    </testcase>`;
-  });
-  return [`  <testsuite name="${xmlText(name)}" ${countsOf(tests)}>`, ...cases, '  </testsuite>'];
-}
-
-function xmlText(text: string): string {
-  // XML 1.0 has no place for most control characters, U+FFFE, U+FFFF and single surrogates, not even escaped.
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: they are replaced here
-  const clean = text.replace(/[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff\p{Cs}]/gu, '\ufffd');
-  return clean.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;');
 }

@@ -18,6 +18,8 @@ export interface PlanPart {
 export interface Script {
   readonly name: string;
   readonly lines: readonly string[];
+  /** Paragraphs that its first step prints, which is too late for those who approve the change. */
+  readonly preparation: readonly string[];
 }
 
 const MARGINS: Readonly<Record<PlanLine['kind'], string>> = {prose: '', shell: '', 'by-hand': '# ', diff: '#   '};
@@ -85,8 +87,8 @@ export interface UpgradePage {
   readonly summary: readonly PageBlock[];
   readonly routes: readonly DrawnRoute[];
   readonly sections: readonly PageSection[];
-  /** The plan, or why there is none. */
-  readonly steps: readonly PlanPart[] | string;
+  /** The plan, or why there is none. Absent: the page is about several clusters. */
+  readonly steps?: readonly PlanPart[] | string;
   readonly download?: Script | undefined;
   /** What was tried, and what was not. */
   readonly scope: readonly PageBlock[];

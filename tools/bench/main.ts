@@ -16,6 +16,7 @@ import {modelBugBenches} from './bugs/model.ts';
 import {driverBenches} from './driver.ts';
 import type {Figure} from './figure.ts';
 import {firstStageBenches} from './first-stage.ts';
+import {fleetBenches} from './fleet.ts';
 import {installedBenches} from './installed.ts';
 import {nightBenches} from './night.ts';
 import {phaseBenches} from './phases.ts';
@@ -56,6 +57,7 @@ const HELP = `npm run bench -- [--only NAME] [--quick] [--json]
   race-detector    --binary PATH with -race, --against PATH without
   driver           runs through the driver for the Go client, also with TLS, against the same without; needs --binary PATH
   processes        runs with and without the checks for leaks, hangs and limits, and without crowds; needs --binary PATH
+  fleet            upgrade for 100 clusters of five kinds against those five, and again with the cache
   first-stage      the differential test and the costs; needs --binary PATH
   night            a night of ten minutes on each of --binary PATH,PATH,..., with one state
   phases           where the CPU time of a run of search goes, on the model or on --binary PATH
@@ -111,6 +113,7 @@ async function figuresOf(values: ReturnType<typeof parsed>): Promise<Figure[]> {
     'first-stage': () => firstStageBenches(needed('binary')),
     night: () => nightBenches(needed('binary').split(','), quick),
     phases: () => phaseBenches(values.binary, quick),
+    fleet: () => fleetBenches(quick),
     recover: () => recoveryBenches(needed('binary')),
     'served-sizes': () => servedSizes(quick),
     'kubeadm-route': () => kubeadmRoute(needed('releases')),

@@ -40,6 +40,9 @@ export const PUT_BACK_FUNCTIONS: Functions = {
   local pattern="\\"$1\\": *\\"?([^\\",}]*)"
   [[ $line =~ $pattern ]] || stop "a line of ${SAVED_KEYS_FILE} has no $1." 'Only remove whole lines.' || return
   echo "\${BASH_REMATCH[1]}"`,
+  saved_name: `
+  local pattern='"name": *"(([^"\\]|\\\\.)*)"'
+  [[ $line =~ $pattern ]] && printf '%s\\n' "\${BASH_REMATCH[1]}"`,
   saved_bytes: `${IN_SUBSHELL}
   set -o pipefail; saved_field "$1" | base64 -d | od -An -v -tx1 | escaped`,
   put_saved_keys: `
@@ -47,8 +50,8 @@ export const PUT_BACK_FUNCTIONS: Functions = {
   while read -r line || [ "$line" ]; do
     case $line in
       '') continue ;;
-      *'"lease":'*) echo "Skipped, because it has a lease: $(saved_field name)"; continue ;;
-      *'"mayBeOlder":'*) echo "Skipped, because its value may be older: $(saved_field name)"; continue ;;
+      *'"lease":'*) echo "Skipped, because it has a lease: $(saved_name)"; continue ;;
+      *'"mayBeOlder":'*) echo "Skipped, because its value may be older: $(saved_name)"; continue ;;
     esac
     key=$(saved_bytes key) && kept=$(saved_field keptRevision) || return
     case $(saved_field fate) in
@@ -56,7 +59,7 @@ export const PUT_BACK_FUNCTIONS: Functions = {
       brought-back) request="del -- \\"$key\\"" ;;
       *) continue ;;
     esac
-    unless_changed "\\"$key\\"" "$kept" "$request" "$(saved_field name)" || return
+    unless_changed "\\"$key\\"" "$kept" "$request" "$(saved_name)" || return
   done <${SAVED_KEYS_FILE}`,
 };
 

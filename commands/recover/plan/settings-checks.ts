@@ -18,7 +18,10 @@ function commandOf(manager: Manager): string | undefined {
     case 'static-pod':
       return `cat ${word(manager.manifest)} 2>/dev/null || cat ${word(linesOf(manager).changedAt ?? '')}`;
     case 'compose':
-      return `docker compose -f ${word(manager.file)} config "$service"`;
+      // It also prints the services of depends_on.
+      return `
+  local shown; shown=$(docker compose -f ${word(manager.file)} config "$service") &&
+    awk -v own="  $service:" '/^(  )?[^ ]/ {prints = $0 == own} prints' <<<"$shown" | grep .`;
     case 'stateful-set':
       return `${kubectlOf(manager)} get statefulset ${word(manager.name)} -o 'jsonpath={.spec.template}'`;
     default:

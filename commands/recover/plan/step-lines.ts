@@ -58,6 +58,8 @@ export class StepLines {
   private readonly plan: Plan;
   /** Those that the steps so far have started. */
   private readonly running: Machine[] = [];
+  /** Those that a step has stopped. The manifest of a static pod is then in another folder. */
+  private readonly stopped = new Set<Machine>();
   private checkedCount = 0;
   private hasCopied = false;
 
@@ -99,6 +101,7 @@ export class StepLines {
         return [this.stopAndCopy()];
       case 'stop': {
         const machines = named(step.members);
+        for (const machine of machines) this.stopped.add(machine);
         // A member of another history can serve in a cluster of its own.
         const consentOf = ({foreign}: Machine): string[] => (foreign === undefined ? [] : ['may_stop']);
         const waiting = this.running.length === 0 ? [] : [this.untilServing()];
@@ -165,10 +168,11 @@ export class StepLines {
   }
 
   private install(): PrintedStep[] {
-    const {outage, site} = this.plan;
+    const {outage, site, stopsAll} = this.plan;
     const machines = this.withWrongBinary();
     if (machines.length === 0) return [];
-    const byHand = [`if it has etcd ${outage.wrongBinary?.release}: ${linesOf(site.manager).replace(outage.release)}`];
+    const change = linesOf(site.manager).replace(outage.release, stopsAll);
+    const byHand = [`if it has etcd ${outage.wrongBinary?.release}: ${change}`];
     return [{title: `Install etcd ${minorOf(outage.release)}`, blocks: [{machines, byHand, commands: []}]}];
   }
 
@@ -211,6 +215,7 @@ export class StepLines {
 
   private repair({member, repair}: Of<'repair'>): PrintedStep {
     const {byHand, commands: checks} = this.given(repair.database, false);
+    this.stopped.add(this.machine(member));
     const commands = [
       ...checks,
       'stop_member',
@@ -227,16 +232,18 @@ export class StepLines {
   }
 
   /** Where its settings are changed. */
-  private fileOf(isStopped: boolean): string {
-    const {manager} = this.plan.site;
+  private fileOf(machine: Machine): string {
+    const {site, stopsAll} = this.plan;
+    const {manager} = site;
+    const isStopped = stopsAll || this.stopped.has(machine);
     if (manager.kind === 'stateful-set') return 'the template of the StatefulSet';
     return (isStopped ? linesOf(manager).changedAt : undefined) ?? 'its configuration';
   }
 
-  private changesOf(machine: Machine, isStopped: boolean): string[] {
+  private changesOf(machine: Machine): string[] {
     const {outage, quotaBytes} = this.plan;
     const config = configOf(this.plan, machine);
-    const file = this.fileOf(isStopped);
+    const file = this.fileOf(machine);
     const quota = writtenIn(config, outage.release, `--quota-backend-bytes=${quotaBytes}`);
     return [
       ...(isForced(config) ? [`remove force-new-cluster from ${file}`] : []),
@@ -260,7 +267,7 @@ export class StepLines {
     const title = `Start ${namesOf(machines)}${stopsAll ? '' : `, unless ${machines.length === 1 ? 'it runs' : 'they run'}`}`;
     const step = stepOn(title, machines, (machine) => {
       const {config} = machine;
-      const changes = this.changesOf(machine, stopsAll);
+      const changes = this.changesOf(machine);
       const isChanged = (changes.length > 0 || this.withWrongBinary().includes(machine)) && !isStatefulSet;
       const isKnown = isStatefulSet || config?.unread.every(({flag}) => flag !== undefined) === true;
       return {
@@ -291,9 +298,9 @@ export class StepLines {
     const flags = ['--initial-cluster-state=existing', `--initial-cluster=${clusterText([...others, machine])}`];
     const byHand = [
       ...flags.map(
-        (flag) => `set ${writtenIn(configOf(this.plan, machine), outage.release, flag)} in ${this.fileOf(true)}`,
+        (flag) => `set ${writtenIn(configOf(this.plan, machine), outage.release, flag)} in ${this.fileOf(machine)}`,
       ),
-      ...this.changesOf(machine, true),
+      ...this.changesOf(machine),
     ];
     const urls = urlsOf(this.running);
     const old = steps.some((step) => step.kind === 'remove-member') ? machine.listed?.id : undefined;

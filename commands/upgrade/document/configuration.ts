@@ -9,6 +9,7 @@ import {isOn, isOwnSetting, readingOf, usesFile} from '../../../deployment/confi
 import {listed} from '../../../reports/format.ts';
 import {shellWord} from '../../../reports/reproduce.ts';
 import {flagNamed} from '../../../server-core/release/flags.ts';
+import {minorOf} from '../../../server-core/release/release.ts';
 import type {UpgradeAnswer} from '../answer.ts';
 import type {Problem} from '../solve.ts';
 import type {AnswerSection} from './document.ts';
@@ -40,7 +41,7 @@ function fixOf({by, renamedTo, setting: {written}}: SettingChange): string {
 /** For the verdict. Members with the same setting are one problem. */
 export function configProblemsOf({
   configProblems = [],
-}: UpgradeAnswer): Pick<Problem, 'condition' | 'what' | 'workaround'>[] {
+}: UpgradeAnswer): (Pick<Problem, 'condition' | 'what' | 'workaround'> & {readonly name: string})[] {
   const groups = groupBy(configProblems, ({release, setting}) => `${release} ${setting.written}`);
   return [...groups.values()].flatMap(([first]) => {
     if (first === undefined) return [];
@@ -50,7 +51,8 @@ export function configProblemsOf({
       first.loses === undefined
         ? undefined
         : printable(`you keep ${first.setting.written}: ${first.release} ignores it, which ends ${first.loses}`);
-    return [{condition, what: effectOf(first, first.release), workaround: {advice}}];
+    const name = printable(`${first.setting.name}-${first.effect}-in-${minorOf(first.release)}`);
+    return [{name, condition, what: effectOf(first, first.release), workaround: {advice}}];
   });
 }
 

@@ -2,6 +2,7 @@
 
 import type {Allowed} from '../../../deployment/steps/setting.ts';
 import type {Safety} from '../answer.ts';
+import type {Gate} from '../gate-result.ts';
 
 /** One line of the table that compares clusters and routes. */
 export interface RouteRow {
@@ -33,6 +34,7 @@ export interface AnswerSection {
     | 'regressions'
     | 'changes'
     | 'cost'
+    | 'gate'
     | 'scope';
   readonly title?: string;
   readonly blocks: readonly Block[];
@@ -67,6 +69,7 @@ export interface Circumstances {
   readonly hasPlan?: boolean;
   /** Sentences about the input and the runs. */
   readonly notes?: readonly string[];
+  readonly gate?: Gate;
 }
 
 export const paragraph = (text: string, label?: string): Block => ({

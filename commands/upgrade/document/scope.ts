@@ -181,10 +181,14 @@ function questionWithData({upgrade: {route, now, by}, configs = []}: UpgradeAnsw
     ...['--to', config?.choices.targetImage ?? next.at(-1) ?? from],
     ...(by === 'in-place' ? [] : ['--by', by]),
     ...[...paths].flatMap((path) => ['--config', path]),
-    ...['--data-dir', inside === undefined ? (config?.dataDir ?? '/var/lib/etcd') : 'COPY'],
+    ...['--data-dir', 'COPY'],
   ];
   const command = `etcdsim upgrade ${words.map((word) => shellWord(word, false)).join(' ')}`;
-  return inside === undefined ? command : `copy ${inside} of a member's container to this machine, and ask: ${command}`;
+  const source =
+    inside === undefined
+      ? `${config?.dataDir ?? 'the data directory'} of a stopped member`
+      : `${inside} of a member's container`;
+  return `copy ${source} to this machine, and ask: ${command}`;
 }
 
 /** What the user has excluded from the search, as options. */

@@ -3,21 +3,22 @@
 import {groupBy} from '../../../base/group-by.ts';
 import {printable} from '../../../base/printable.ts';
 import {type ClusterState, stateText} from '../../../deployment/examination/states/state.ts';
-import type {Alternative} from '../../../deployment/steps/route.ts';
 import {beginsWith, capitalized, stagesFrom} from '../../../deployment/steps/route.ts';
 import type {Allowed} from '../../../deployment/steps/setting.ts';
 import type {Upgrade} from '../../../deployment/steps/upgrade.ts';
 import {counted, listed} from '../../../reports/format.ts';
 import {compareReleases, releaseOf} from '../../../server-core/release/release.ts';
-import type {Problem, Safety, UpgradeAnswer} from '../answer.ts';
+import type {Safety, UpgradeAnswer} from '../answer.ts';
+import {type Reason, reasonsOf} from '../reasons.ts';
 import type {Regression} from '../release-notes.ts';
 import {untriedIn} from '../unknown-releases.ts';
 import {choiceText, chosenIn} from '../words.ts';
-import {configProblemsOf, imageItems, unreadItems} from './configuration.ts';
+import {imageItems, unreadItems} from './configuration.ts';
 import type {Circumstances, Verdict} from './document.ts';
 import {bullets} from './document.ts';
+import {gateItems} from './gate-section.ts';
 import {downtimeOf, minimumItems, notesOfTargets, regressionsOf} from './notes.ts';
-import {downgradeNeed, hasManyFlags, otherConditions, pathText, routeText} from './problems.ts';
+import {downgradeNeed, otherConditions, pathText, routeText} from './problems.ts';
 
 const WORDS: Readonly<Record<Safety, string>> = {
   'no-problem-found': 'NO PROBLEM FOUND',
@@ -26,21 +27,12 @@ const WORDS: Readonly<Record<Safety, string>> = {
   undecided: 'UNDECIDED',
 };
 
-/** Something that makes the upgrade unsafe. */
-interface Reason {
-  /** Undefined: for every cluster. */
-  readonly condition: string | undefined;
-  /** What to do, or else what happens. */
-  readonly text: string;
-  readonly first: Alternative['first'];
-  /** The index of the stage that fails. */
-  readonly stage: number;
-}
-
 export function verdictOf(
   answer: UpgradeAnswer,
-  {hasPlan = false, chosen = {}, addedStops = []}: Circumstances,
+  {hasPlan = false, chosen = {}, addedStops = [], gate}: Circumstances,
 ): Verdict {
+  const ofGate = gate === undefined ? [] : gateItems(gate);
+  if (answer.isUpToDate === true) return upToDate(answer, ofGate);
   const {safety, upgrade, states = []} = answer;
   const isHalfWay = states.some(({kind}) => kind === 'half-way');
   const need = isHalfWay || states.some(({severity}) => severity === 'unfit') ? undefined : downgradeNeed(upgrade);
@@ -83,6 +75,7 @@ export function verdictOf(
     ),
     ...sizeItems(upgrade),
     ...chosenClusters(chosen),
+    ...ofGate,
   ];
   const {headline, summary, condition} =
     leading === undefined ? headlineOf(answer, first, need) : stateHeadline(answer, leading);
@@ -93,6 +86,18 @@ export function verdictOf(
     summary: summary + stops,
     condition,
     blocks: bullets([...new Set(items)]),
+  };
+}
+
+function upToDate({safety, upgrade, states = []}: UpgradeAnswer, ofGate: readonly string[]): Verdict {
+  const summary = `The cluster runs ${upgrade.now} already, so there is nothing to try.`;
+  const unusual = states.filter(({severity}) => severity !== 'note').map(stateText);
+  return {
+    safety,
+    headline: `UP TO DATE. ${summary}`,
+    summary,
+    condition: undefined,
+    blocks: bullets([...unusual, ...ofGate]),
   };
 }
 
@@ -157,39 +162,6 @@ const downgradeReason = ({condition}: Reason, need: string): Pick<Reason, 'condi
   condition: condition === undefined ? undefined : 'you only replace the binaries',
   text: `It needs ${need}`,
 });
-
-/** Advice about many flags would hide the rest of the verdict. The section of its problem has all of it. */
-function shortened(problem: Problem): Problem {
-  if (problem.workaround === undefined || !hasManyFlags(problem)) return problem;
-  return {...problem, workaround: {advice: `Change the flags that ${problem.flags?.release} rejects (see below)`}};
-}
-
-function reasonsOf(answer: UpgradeAnswer): Reason[] {
-  const {route} = answer.upgrade;
-  const lists = answer.outdatedLists;
-  const reason = (
-    {condition, what, workaround}: Pick<Problem, 'condition' | 'what' | 'workaround'>,
-    stage: number,
-  ): Reason => ({
-    condition,
-    text: workaround?.advice ?? `No workaround was found: ${what}`,
-    first: workaround?.first,
-    stage,
-  });
-  // Flags change together with the binary, so after all that is done on the release before.
-  const stageOf = ({flags, cause}: Problem): number =>
-    flags === undefined ? cause.ways[0].failure.stage : route.findIndex(({release}) => release === flags.release) + 0.5;
-  return [
-    ...(answer.restartProblems ?? []).map(({advice, ...problem}) =>
-      reason({...problem, workaround: {advice: printable(advice)}}, -1),
-    ),
-    ...answer.problems.map((problem) => reason(shortened(problem), stageOf(problem))),
-    ...(lists === undefined
-      ? []
-      : [reason({...lists, what: ''}, route.findIndex(({release}) => release === lists.to) + 0.75)]),
-    ...configProblemsOf(answer).map((problem) => reason(problem, route.length)),
-  ];
-}
 
 /** The recommended route, unless the advice for a single problem describes all of it. */
 function passingRoute({problems, recommended, upgrade}: UpgradeAnswer): string[] {

@@ -26,7 +26,7 @@ const TITLES: Partial<Record<AnswerSection['name'], string>> = {
 export function upgradePage(
   answer: UpgradeAnswer,
   {verdict, sections}: AnswerDocument,
-  steps: UpgradePage['steps'],
+  steps: NonNullable<UpgradePage['steps']>,
   failures: readonly (PageBlock | undefined)[],
 ): UpgradePage {
   const {upgrade, safety} = answer;
@@ -48,9 +48,10 @@ export function upgradePage(
   return {
     path: `${stages[0]?.release} → ${stages.at(-1)?.release}`,
     ...VERDICTS[safety],
+    ...(answer.isUpToDate === true && {path: `${upgrade.now}`, verdict: 'up to date'}),
     condition: verdict.condition === undefined ? '' : ` ${verdict.condition}`,
     summary: [{kind: 'paragraph', text: verdict.summary}, ...verdict.blocks.map(pageBlock)],
-    routes: routesOf(answer),
+    routes: answer.isUpToDate === true ? [] : routesOf(answer),
     sections: shown,
     steps,
     scope: sections.flatMap(({name, blocks}) => (name === 'scope' ? blocks.map(pageBlock) : [])),

@@ -68,6 +68,7 @@ function howToMoveData({configs = [], upgrade}: UpgradeAnswer): string {
 
 /** Never the steps of a route on which a problem remains. */
 function whyNone(answer: UpgradeAnswer): string {
+  if (answer.isUpToDate === true) return 'No plan: the cluster has the target already.';
   if (isUntried(answer)) return 'No plan: the cluster fails before the upgrade, so no step was tried.';
   if (answer.restartProblems?.some(({condition}) => condition === DATA_MUST_SURVIVE) === true)
     return howToMoveData(answer);

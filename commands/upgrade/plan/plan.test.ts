@@ -4,6 +4,7 @@ import {expect, test} from 'vitest';
 import {flagsOfConfigs} from '../../../deployment/config/on-route.ts';
 import {configsOf} from '../../../deployment/config/read-config.ts';
 import {siteOf} from '../../../deployment/plan/site-of.ts';
+import {factsOf, machineVariables} from '../../../deployment/plan/variables.ts';
 import {stepsOf} from '../../../deployment/steps/steps.ts';
 import {partsText} from '../../../reports/upgrade/upgrade-page.ts';
 import {planOf} from './plan-of.ts';
@@ -236,4 +237,30 @@ test.each([
   const lines = planOf({upgrade, problems: [], steps: stepsOf(upgrade.route, upgrade)});
   expect(lines.join(' ')).toMatch(expected);
   expect(lines.filter((line) => line.startsWith(' ') || line.length > 120)).toEqual([]);
+});
+
+test('the files of all members give their URLs, and those of some give only their own', () => {
+  const unit = (name) => ({
+    path: `${name}.service`,
+    form: 'systemd-unit',
+    text: `[Service]\nExecStart=/usr/bin/etcd --name ${name} --advertise-client-urls http://${name}:2379\n`,
+  });
+  const membersOf = (names) =>
+    siteOf({upgrade: {flags: {}, size: {counts: [3]}}, configs: configsOf(names.map(unit))}).members;
+  expect(membersOf(['a', 'b', 'c']).map(({clientUrl}) => clientUrl)).toEqual(
+    ['a', 'b', 'c'].map((one) => `http://${one}:2379`),
+  );
+  expect(membersOf(['a', 'b'])).toEqual([]);
+});
+
+test('a relative bind mount is next to the Compose file', () => {
+  const text = `services:
+  etcd:
+    image: images.example/etcd:v3.6.5
+    command: [etcd, --name=a, --data-dir=/data]
+    volumes: [./store:/data]
+`;
+  const configs = configsOf([{path: 'deploy/compose.yaml', form: 'compose', text}]);
+  const site = siteOf({upgrade: {flags: {}}, configs});
+  expect(machineVariables(site, factsOf(configs[0]))).toMatchObject({dir: '"$PWD"/deploy/store'});
 });

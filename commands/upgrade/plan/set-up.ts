@@ -7,7 +7,7 @@ import {certificateChecks} from '../../../deployment/plan/shell/checks.ts';
 import {managerFunctions} from '../../../deployment/plan/shell/manager-functions.ts';
 import {restoreFunctions} from '../../../deployment/plan/shell/restore.ts';
 import type {Site} from '../../../deployment/plan/site.ts';
-import {commonPath} from '../../../deployment/plan/site-of.ts';
+import {clientUrlOf, commonPath} from '../../../deployment/plan/site-of.ts';
 import {
   clientVariables,
   factsOf,
@@ -74,8 +74,9 @@ function membersOf(site: Site): Runbook['members'] {
   const {members, configs} = site;
   return [...new Set([...members, ...configs].flatMap((one) => one.name ?? []))].sort().map((name) => {
     const config = configs.find((one) => one.name === name);
+    const clientUrl = members.find((one) => one.name === name)?.clientUrl ?? (config && clientUrlOf(config));
     const variables = {
-      client: wordOr(members.find((one) => one.name === name)?.clientUrl, 'CLIENT-URL'),
+      client: wordOr(clientUrl, 'CLIENT-URL'),
       ...machineVariables(site, config === undefined ? site : factsOf(config), name),
     };
     return {
@@ -104,7 +105,15 @@ export function withSetUp(site: Site, needs: Needs, paragraphs: readonly string[
   ];
   const variables = variablesOf(site, needs);
   return runbookOf(
-    {command: 'upgrade', introduction, variables, members: membersOf(site), hasPassword: hasAuth === true, parts},
+    {
+      command: 'upgrade',
+      introduction,
+      variables,
+      members: membersOf(site),
+      hasPassword: hasAuth === true,
+      isTlsUnknown: tls === undefined,
+      parts,
+    },
     {...managerFunctions(manager, MEMBER_COUNT, true), ...restoreFunctions(tool), ...upgradeFunctions(tool)},
   );
 }

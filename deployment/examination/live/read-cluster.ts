@@ -22,6 +22,7 @@ import type {
   SnapshotResponse,
   StatusResponse,
 } from '../../../server-core/etcdserverpb/maintenance-messages.ts';
+import {isSince} from '../../../server-core/release/release.ts';
 import {ERR_AUTH_FAILED, ERR_AUTH_NOT_ENABLED} from '../../../server-core/rpctypes/errors.ts';
 import type {AlarmFacts, ClusterFacts, MemberFacts} from '../../data/cluster-facts.ts';
 import {mergeFacts, nameOf} from '../../data/cluster-facts.ts';
@@ -45,6 +46,8 @@ export interface Login {
 
 export interface LiveCluster extends Observed {
   readonly certificates: readonly ShownCertificate[];
+  /** The v2 API answers, and has keys or does not show them. */
+  readonly mayHaveV2Keys: boolean;
   /** A voting member, logged in. */
   readonly voter: Endpoint;
 }
@@ -104,7 +107,8 @@ export async function readCluster(
   const silent = silentAmong(asked, facts.members ?? []);
   const shown = await all(seen.flatMap(({endpoint}) => (endpoint.url.protocol === 'https:' ? shownAt(endpoint) : [])));
   const looks = await looksAt(seen, {facts, silent}, pauseMs);
-  return {facts, silent, looks, voter: voter.endpoint, certificates: shown.flat()};
+  const mayHaveV2Keys = await mayHaveV2KeysAt(voter);
+  return {facts, silent, looks, voter: voter.endpoint, certificates: shown.flat(), mayHaveV2Keys};
 }
 
 const serves = ({hasAuth, failure}: Session): boolean => hasAuth !== undefined && failure === undefined;
@@ -252,6 +256,15 @@ async function withStatus(session: Session): Promise<Session | Seen> {
 async function clusterVersionAt(endpoint: Endpoint): Promise<string | undefined> {
   const answer = await ifAnswered(requestJson<{etcdcluster?: string} | null>(endpoint, 'GET', '/version'));
   return /^\d+\.\d+\.\d+$/.exec(answer?.etcdcluster ?? '')?.[0];
+}
+
+/** The v2 API has users of its own, so it can refuse to list its keys. Without the API, the page is missing. */
+async function mayHaveV2KeysAt({endpoint, status}: Seen): Promise<boolean> {
+  if (isSince(status.version, '3.6.0')) return false;
+  const root = await ifAnswered(requestJson<{node?: {nodes?: unknown[]}} | null>(endpoint, 'GET', '/v2/keys/'));
+  if (root?.node !== undefined) return (root.node.nodes ?? []).length > 0;
+  const auth = await ifAnswered(requestJson<{enabled?: boolean} | null>(endpoint, 'GET', '/v2/auth/enable'));
+  return auth?.enabled === true;
 }
 
 /** As `etcdctl snapshot save`. Throws InputError. */

@@ -8,13 +8,15 @@ export const stepsOf = (steps: readonly PlanPart[] | string, script: Script | un
     ? h('div', {}, ...steps.split('\n').map((text) => h('p', {}, text)))
     : h('div', {}, script !== undefined && offerOf(script), h('ol', {class: 'steps'}, ...steps.map(partOf)));
 
-function offerOf({name, lines}: Script): HTMLElement {
+function offerOf({name, lines, preparation}: Script): HTMLElement {
   const href = URL.createObjectURL(new Blob([`${lines.join('\n')}\n`], {type: 'application/x-sh'}));
   const use = (words: string, effect: string): HTMLElement =>
     h('li', {}, h('code', {}, `bash ${name}${words}`), effect);
   return h(
     'div',
     {class: 'script'},
+    preparation.length > 0 && h('h3', {}, 'Before you start'),
+    preparation.length > 0 && h('ul', {class: 'preparation'}, ...preparation.map((text) => h('li', {}, text))),
     h('a', {href, download: name}, 'Download the script'),
     h('p', {}, "Copy it to each member's machine, and run it there as root, always in the same folder:"),
     h(

@@ -14,11 +14,13 @@ appElement().append(
     {},
     h('h1', {}, `${page.path}: `, h('span', {class: page.tone}, page.verdict), page.condition),
     h('div', {class: 'summary'}, ...page.summary.map(blockOf)),
-    picture,
+    page.routes.length > 0 && picture,
     ...page.sections.map(({title, blocks}) => section(title, ...blocks.map(blockOf))),
-    section('Steps', stepsOf(page.steps, page.download)),
+    page.steps !== undefined && section('Steps', stepsOf(page.steps, page.download)),
     h('footer', {class: 'muted'}, ...page.scope.map(blockOf), h('p', {}, `etcdsim ${page.codeVersion}`)),
   ),
 );
-drawRoutes(picture, page.routes);
-addEventListener('resize', () => drawRoutes(picture, page.routes));
+if (page.routes.length > 0) {
+  drawRoutes(picture, page.routes);
+  addEventListener('resize', () => drawRoutes(picture, page.routes));
+}

@@ -1,8 +1,10 @@
 // tools/docs/examples/other-commands.ts: what tests each command of the README and the guides that has no output to compare.
 // It is executed with the inputs that are given here, or it has a reason why not. examples.test.ts demands an entry for each,
 // and parses all of them.
-import {EXIT_OK, EXIT_UNKNOWN} from '../../../cli/exit-code.ts';
+import {EXIT_OK, EXIT_UNKNOWN, EXIT_VIOLATION} from '../../../cli/exit-code.ts';
+import {fleetOf} from '../../../cli/testing/fleet.ts';
 import {shellWord} from '../../../reports/reproduce.ts';
+import {newestOf} from '../../../server-core/release/released.ts';
 import type {PageCommand} from './page-commands.ts';
 
 export type Treatment =
@@ -57,6 +59,9 @@ const GO = [
   'export PATH="$PWD/stand-ins:$PATH"',
 ];
 
+const FLEET = fleetOf({'team-a': {release: '3.5.16', memberCount: 3}, 'team-b': newestOf('3.6')});
+const RENDER = `printf %s ${shellWord(FLEET)} >rendered.yaml`;
+
 const OF_PULL_REQUEST = 'it needs a failed campaign on two builds of etcd, which takes minutes';
 const OF_GO_TESTS = 'it needs the tests of etcd; cli/stress/stress.long.test.ts tests it on a small package';
 const OF_OWN_CLUSTER = 'it needs the manifest and the data of a cluster, and tries upgrades for minutes';
@@ -84,6 +89,14 @@ export const OTHER_COMMANDS: Readonly<Record<string, Readonly<Record<string, Tre
     ),
     'go install': notExecuted('.ci/install-delve does that'),
     'etcdsim debug': notExecuted('it needs a build of etcd with DWARF; cli/records/debug.long.test.ts tests it'),
+  },
+  'docs/upgrade-gate.md': {
+    'etcdsim upgrade --config rendered.yaml --to 3.6 --cluster-history fresh --use plain --was none --out': executed(
+      after(RENDER),
+      'FAILED  2 clusters: 1 failed, 1 up to date',
+      EXIT_VIOLATION,
+    ),
+    'etcdsim upgrade': executed(after(RENDER), 'PASSED  2 clusters: 1 accepted, 1 up to date'),
   },
   'docs/stress.md': {
     'go test': notExecuted(OF_GO_TESTS),

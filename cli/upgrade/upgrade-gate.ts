@@ -1,0 +1,79 @@
+// cli/upgrade/upgrade-gate.ts: the options --accept and --fail-on of `upgrade`, and its exit code.
+import {printable} from '../../base/printable.ts';
+import type {UpgradeAnswer} from '../../commands/upgrade/answer.ts';
+import type {AnswerDocument} from '../../commands/upgrade/document/document.ts';
+import type {FleetRow} from '../../commands/upgrade/fleet/fleet-report.ts';
+import {gateOf} from '../../commands/upgrade/gate.ts';
+import type {Gate} from '../../commands/upgrade/gate-result.ts';
+import {newerPatchThan} from '../../deployment/binaries/newer-patch.ts';
+import {stagesFrom} from '../../deployment/steps/route.ts';
+import {type Conclusion, conclude, type Evidence} from '../../history/conclusion.ts';
+import {minorOf} from '../../server-core/release/release.ts';
+
+export interface GateGiven {
+  /** NAME, or CLUSTER:NAME. */
+  readonly acceptedNames?: readonly string[];
+  readonly failOnNotice?: boolean;
+  readonly failOnNewerPatch?: boolean;
+}
+
+const releasesOf = ({upgrade}: UpgradeAnswer): string[] =>
+  stagesFrom(upgrade.route, upgrade.now).map(({release}) => release);
+
+export class Gatekeeper {
+  private readonly given: GateGiven;
+  /** By minor. */
+  private readonly newerPatches = new Map<string, Promise<string | undefined>>();
+  private readonly used = new Set<string>();
+
+  constructor(given: GateGiven) {
+    this.given = given;
+  }
+
+  /** Asks the server of releases, if the job wants that. Throws InputError. */
+  async newerPatchFor(target: string): Promise<string | undefined> {
+    if (this.given.failOnNewerPatch !== true) return undefined;
+    const minor = minorOf(target);
+    const asked = this.newerPatches.get(minor) ?? newerPatchThan(target, '--fail-on newer-patch', console.error);
+    this.newerPatches.set(minor, asked);
+    return asked;
+  }
+
+  /** `cluster`: its name, if it has a configuration. Throws InputError. */
+  async judge(answer: UpgradeAnswer, cluster: string | undefined): Promise<Gate> {
+    const {acceptedNames = [], failOnNotice: failsOnNotices = false} = this.given;
+    const nameIn = (text: string): string => (text.startsWith(`${cluster}:`) ? text.slice(`${cluster}:`.length) : text);
+    const newerPatch = await this.newerPatchFor(releasesOf(answer).at(-1) ?? '');
+    const gate = gateOf(answer, {accepted: acceptedNames.map(nameIn), failsOnNotices, newerPatch});
+    for (const text of acceptedNames) if (gate.items.some(({name}) => name === nameIn(text))) this.used.add(text);
+    return gate;
+  }
+
+  /** A name that is no longer needed is no mistake, because clusters get upgraded. */
+  warnOfUnused(): void {
+    for (const name of this.given.acceptedNames ?? [])
+      if (!this.used.has(name)) console.error(printable(`warning: --accept ${name}: no answer has this name`));
+  }
+}
+
+export function rowOf(
+  name: string,
+  answer: UpgradeAnswer,
+  {verdict}: Pick<AnswerDocument, 'verdict'>,
+  gate: Gate,
+): FleetRow {
+  const releases = releasesOf(answer);
+  const remarks = verdict.blocks.flatMap((block) => (block.kind === 'list' ? block.items : []));
+  return {name, from: releases[0] ?? '', to: releases.at(-1) ?? '', headline: verdict.headline, remarks, ...gate};
+}
+
+/** A cluster that has the target needs no run. */
+export function conclusionOf(
+  judged: readonly {readonly answer: UpgradeAnswer; readonly gate: Gate}[],
+  ...more: readonly Evidence[]
+): Conclusion {
+  const has = (result: Gate['result']): boolean => judged.some(({gate}) => gate.result === result);
+  const found = has('failed') ? 'violation' : has('undecided') ? 'unknown' : 'ok';
+  const count = Math.min(...judged.map(({answer}) => (answer.isUpToDate === true ? 1 : answer.runCount)));
+  return conclude(found, {count, lack: 'no cluster was tried', advice: 'describe yours with fewer options'}, ...more);
+}

@@ -1,0 +1,89 @@
+// commands/upgrade/gate.ts: whether an answer lets a job of CI pass. Each reason and each notice has a name that a team can accept.
+// Guarantee: a name accepts nothing else, and no acceptance makes green what was not tried.
+import {counted} from '../../reports/format.ts';
+import {minorOf} from '../../server-core/release/release.ts';
+import type {UpgradeAnswer} from './answer.ts';
+import {notesOfTargets, regressionsOf} from './document/notes.ts';
+import type {Gate, GateItem, GateResult} from './gate-result.ts';
+import {reasonsOf} from './reasons.ts';
+import {untriedIn} from './unknown-releases.ts';
+
+export interface GateOptions {
+  /** Names. */
+  readonly accepted: readonly string[];
+  readonly failsOnNotices: boolean;
+  /** Of the target's minor, if the job has asked the server of releases, and that has one. */
+  readonly newerPatch?: string | undefined;
+}
+
+type Named = Pick<GateItem, 'name' | 'text'>;
+
+const withCondition = (condition: string | undefined, text: string): string =>
+  condition === undefined ? text : `If ${condition}: ${text}`;
+
+function namedReasons(answer: UpgradeAnswer): Named[] {
+  const states = (answer.states ?? []).filter(({severity}) => severity !== 'note');
+  return [
+    ...states.map(({kind, condition, what, preventsVerdict}) => ({
+      name: condition === undefined || preventsVerdict ? undefined : kind,
+      text: withCondition(condition, what),
+    })),
+    ...reasonsOf(answer).map(({name, condition, text}) => ({name, text: withCondition(condition, text)})),
+  ];
+}
+
+/** Those of the route that the steps take. */
+function notices(answer: UpgradeAnswer): Named[] {
+  const {notes, target} = notesOfTargets(answer).at(-1) ?? {};
+  const unexamined = answer.tls?.unexamined ?? [];
+  return [
+    ...(notes?.minimumPatches ?? [])
+      .filter(({isMet}) => !isMet)
+      .map(({release, next, minimum}) => ({
+        name: `minimum-patch-for-${minorOf(next)}`,
+        text: `etcd's guide demands ${minimum} before ${minorOf(next)}, not ${release}`,
+      })),
+    ...(notes === undefined ? [] : regressionsOf(answer, notes)).map(({id, title}) => ({
+      name: `bug-${id.replace(/^#/, '')}`,
+      text: `${target} has a bug that ${notes?.from} has not: ${title}`,
+    })),
+    ...(unexamined.length === 0
+      ? []
+      : [{name: 'tls-not-examined', text: `${counted(unexamined.length, 'certificate')} could not be examined`}]),
+  ];
+}
+
+/** What would make the verdict UNDECIDED, if no reason made it worse. */
+function hasGap(answer: UpgradeAnswer): boolean {
+  const {undecided, unsimulatedFlags = [], unreadSettings = [], configChanges = [], halfWay, runCount} = answer;
+  const gaps = [undecided, unsimulatedFlags, unreadSettings, untriedIn(answer)].flat();
+  const lacksImage = configChanges.some(({image}) => image.unpublished !== undefined);
+  return gaps.length > 0 || lacksImage || halfWay !== undefined || runCount === 0;
+}
+
+function resultOf(answer: UpgradeAnswer, items: readonly GateItem[]): GateResult {
+  const {safety, isUpToDate} = answer;
+  if (items.some(({fails}) => fails)) return 'failed';
+  if (safety === 'undecided') return 'undecided';
+  if (safety === 'no-problem-found') return isUpToDate === true ? 'up-to-date' : 'passed';
+  if (!items.some(({kind}) => kind === 'reason')) return 'failed';
+  return hasGap(answer) ? 'undecided' : 'accepted';
+}
+
+export function gateOf(answer: UpgradeAnswer, {accepted, failsOnNotices, newerPatch}: GateOptions): Gate {
+  const itemsOf = (kind: GateItem['kind'], all: readonly Named[], counts: boolean): GateItem[] =>
+    all.map(({name, text}) => {
+      const isAccepted = name !== undefined && accepted.includes(name);
+      return {kind, name, text, isAccepted, fails: counts && !isAccepted};
+    });
+  const newer = {
+    name: `newer-patch-${newerPatch}`,
+    text: `${newerPatch} is released, and this etcdsim does not know it`,
+  };
+  const items = [
+    ...itemsOf('reason', answer.safety.startsWith('not-safe') ? namedReasons(answer) : [], true),
+    ...itemsOf('notice', notices(answer), failsOnNotices),
+    ...itemsOf('notice', newerPatch === undefined ? [] : [newer], true),
+  ];
+  return {result: resultOf(answer, items), items};
+}
