@@ -13,7 +13,7 @@ import {rehearse, requireRehearsal} from '../../commands/recover/rehearse.ts';
 import {readConfigs} from '../../deployment/config/read-config.ts';
 import {readInputs} from '../../deployment/examination/inputs/inputs.ts';
 import {logFactsOf} from '../../deployment/examination/logs/logged-member.ts';
-import type {Runbook} from '../../deployment/plan/runbook.ts';
+import {type Runbook, withId} from '../../deployment/plan/runbook.ts';
 import {scriptOf} from '../../deployment/plan/script.ts';
 import {conclude} from '../../history/conclusion.ts';
 import type {Build} from '../../history/overrides.ts';
@@ -81,9 +81,14 @@ async function answered(outage: Outage, state: OutageState, given: RecoverGiven)
 }
 
 /** The file exists before the operator sees a step that drops its keys. */
-function withSavedKeys(answer: RecoveryAnswer, outage: Outage, folderOf: () => string): RecoveryAnswer {
+function withSavedKeys(
+  answer: RecoveryAnswer,
+  outage: Outage,
+  folderOf: () => string,
+  script = 'without-script',
+): RecoveryAnswer {
   if (answer.chosen === undefined || answer.divergence === undefined || !dropsKeys(outage)) return answer;
-  const savedIn = writePrivateFile(join(folderOf(), SAVED_KEYS_FILE), droppedLines(outage), 0o600);
+  const savedIn = writePrivateFile(join(folderOf(), withId(SAVED_KEYS_FILE, script)), droppedLines(outage), 0o600);
   return {...answer, divergence: {...answer.divergence, savedIn}};
 }
 
@@ -140,7 +145,7 @@ export async function recoverCommand(paths: readonly string[], given: RecoverGiv
   let folder: string | undefined;
   const folderOf = (): string => (folder ??= folderForFiles(page, paths));
   // If the keys cannot be saved, no script that drops them may be left behind.
-  const saved = outage === undefined ? tried : withSavedKeys(tried, outage, folderOf);
+  const saved = outage === undefined ? tried : withSavedKeys(tried, outage, folderOf, runbook?.id);
   const script = runbook && writeScript(runbook, folderOf());
   const answer = {...saved, script: script?.path};
   console.log(given.json === true ? JSON.stringify(answer, undefined, 2) : linesOf(answer, script, printed).join('\n'));

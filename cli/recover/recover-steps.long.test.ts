@@ -11,7 +11,6 @@ import {findCurrentBinaries, findRealBinaries} from '../../base/testing/outside.
 import {childEnvironment} from '../../cluster/real/direct.ts';
 import {reservePorts} from '../../cluster/real/free-ports.ts';
 import {plainFlags, startEtcd} from '../../cluster/real/start-etcd.ts';
-import {SAVED_KEYS_FILE} from '../../commands/recover/plan/put-back.ts';
 import {functionsFor} from '../../commands/recover/plan/set-up.ts';
 import {temporaryFolder} from '../../deployment/files/temporary-folder.ts';
 import {COMMON_FUNCTIONS} from '../../deployment/plan/runbook.ts';
@@ -98,7 +97,7 @@ test.concurrent.for(RELEASES)(
     );
     saved.push(
       JSON.stringify({
-        name: '-older',
+        name: '-older, "much"',
         fate: 'taken-back',
         keptRevision: 0,
         mayBeOlder: true,
@@ -106,15 +105,17 @@ test.concurrent.for(RELEASES)(
         value: '',
       }),
     );
-    writeFileSync(join(folder, SAVED_KEYS_FILE), SAVED_BY_0_7 + saved.join('\n'));
+    writeFileSync(join(folder, 'dropped-keys.jsonl'), SAVED_BY_0_7 + saved.join('\n'));
     const functions = {...COMMON_FUNCTIONS, ...functionsFor(UNKNOWN_SITE.manager, 1, false, release)};
-    const said = await asRoot([...functionLines(functions, 'put_saved_keys'), 'put_saved_keys'].join('\n'));
+    const said = await asRoot(
+      [...functionLines(functions, 'put_saved_keys'), 'saved_keys=dropped-keys.jsonl put_saved_keys'].join('\n'),
+    );
     expect(said.match(/^Skipped.*/gm)).toEqual([
       'Skipped, because it was written since: /app/b',
       'Skipped, because it was written since: /app/c',
       'Skipped, because it was written since: -changed',
       'Skipped, because it has a lease: -leased',
-      'Skipped, because its value may be older: -older',
+      'Skipped, because its value may be older: -older, \\"much\\"',
     ]);
     expect(await asRoot('etcdctl get /app/f --print-value-only')).toContain('only on the third');
     const {kvs} = JSON.parse(await asRoot('etcdctl get -w json --prefix -- -'));

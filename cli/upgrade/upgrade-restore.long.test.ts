@@ -35,7 +35,7 @@ test('a copy of a database with an alarm needs two more steps, and the plan has 
   });
   const {safety, recommended, plan, upgrade} = await ask(file, '3.5.33', '--from', '3.5.33', '--plan');
   expect([safety, recommended[1]]).toEqual(['not-safe', {release: '3.5.33', skipsHashCheck: true, disarms: true}]);
-  expect(plan.join('\n')).toMatch(/restore_file backup.db .* --skip-hash-check.*etcdctl alarm disarm.*write_keys/s);
+  expect(plan.join('\n')).toMatch(/restore_file "\$backup" .* --skip-hash-check.*etcdctl alarm disarm.*write_keys/s);
   expect(upgrade.backup).toBeUndefined();
 });
 

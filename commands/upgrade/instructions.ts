@@ -13,7 +13,7 @@ import type {ClusterStep, EachMember, MemberStep, Move, Precaution, Section} fro
 import type {PlanLine} from '../../reports/upgrade/upgrade-page.ts';
 import {isSince, versionOf} from '../../server-core/release/release.ts';
 import {clusterCommands, comparison, listCheck, releaseCheck} from './plan/cluster-commands.ts';
-import {MachineLines} from './plan/machine.ts';
+import {MachineLines, UNLOCK} from './plan/machine.ts';
 import {type Draft, heading, type Item, numbered} from './plan/numbered.ts';
 import {backupItems, restorePart, restorePlan} from './plan/restore-plan.ts';
 import {canRollBack, hasPointOfNoReturn, limitLines, rollbackChecks, rollbackPart} from './plan/rollback.ts';
@@ -282,6 +282,7 @@ function memberItems(step: MemberStep | ClusterStep, {machine, release, isReplac
         releaseCheck(release, prefix),
         `within 'the member to be healthy' ${prefix}healthy`,
         state,
+        ...(isReplaced ? [] : [UNLOCK]),
         ...clusterCommands(step),
       ];
     }
@@ -323,7 +324,7 @@ function turnBack(move: Move, changes: readonly PlanLine[], context: Context): I
   const {site, machine, isReplaced} = context;
   // It waits for this member alone, because others can be down until their turn.
   const checks = [releaseCheck(from), "within 'the member to be healthy' healthy"];
-  if (!isReplaced) return [...machine.returnTo(from, changes, rollbackChecks(move)), ...checks];
+  if (!isReplaced) return [...machine.returnTo(from, changes, rollbackChecks(move)), ...checks, UNLOCK];
   // A removed member never starts again on its data, so the same steps bring another machine.
   const back = {...context, release: from, machine: new MachineLines(site, from)};
   const items = turnOf(move).flatMap((step) => {

@@ -78,8 +78,10 @@ const systemd = ({unit, reloads, engine, tagVariable}: Of<'systemd'>): ManagerLi
 function staticPod({manifest}: Of<'static-pod'>): ManagerLines {
   // kubelet runs every file of its folder, also a backup copy. So the manifest waits one folder higher.
   const parked = posix.join(posix.dirname(posix.dirname(manifest)), posix.basename(manifest));
+  // The copy of an earlier upgrade can be older than changes that were made since.
+  const copy = (suffix: string): string => `${word(`${parked}.${suffix}`)}."$plan"`;
   const keep = (file: string, suffix: string): PlanLine[] =>
-    [`kept=${word(`${parked}.${suffix}`)}`, `[ -s "$kept" ] || cp ${word(file)} "$kept"`].map(shell);
+    [`kept=${copy(suffix)}`, `[ -s "$kept" ] || cp ${word(file)} "$kept"`].map(shell);
   return {
     introduction: (images, releases) => [
       `kubelet runs etcd while ${manifest} exists. Keep no copy in that folder: it would run, too.`,
@@ -100,7 +102,7 @@ function staticPod({manifest}: Of<'static-pod'>): ManagerLines {
     replace: (release, isStopped = true) => `${replaceImage(release)}, in ${isStopped ? parked : manifest}`,
     backUp: (suffix) => keep(manifest, suffix),
     keep: (suffix) => keep(parked, suffix),
-    putBack: (suffix) => [shell(`cp ${word(`${parked}.${suffix}`)} ${word(parked)}`)],
+    putBack: (suffix) => [shell(`cp ${copy(suffix)} ${word(parked)}`)],
     changedAt: parked,
   };
 }

@@ -73,6 +73,10 @@ export const stepsIn = (parts: readonly Part[]): Step[] => parts.flatMap(groupsO
 export const commandsIn = (steps: readonly Step[]): string => steps.flatMap(({commands}) => commands.flat()).join(' ');
 export const fitsAnyMember = ({variables}: Runbook): boolean => 'name' in variables;
 
+/** A file belongs to its script, whose id depends on the steps that name the file. So they write `backup-$plan.db`. */
+export const withId = <Data>(data: Data, id: string): Data =>
+  JSON.parse(JSON.stringify(data).replace(/(?<=\b(?:backup|dropped-keys)-)\$plan\b/g, id));
+
 /** It has only the functions and variables that its steps use. */
 export function runbookOf(contents: Contents, functions: Functions): Runbook {
   const commands = `begin ${commandsIn(stepsIn(contents.parts))} end`;
@@ -85,7 +89,8 @@ export function runbookOf(contents: Contents, functions: Functions): Runbook {
     ...contents,
     id,
     definitions,
-    variables: used({...contents.variables, plan: id, ...CONSENTS}),
+    parts: withId(contents.parts, id),
+    variables: used({...withId(contents.variables, id), plan: id, ...CONSENTS}),
     members: contents.members.map(({name, variables}) => ({name, variables: used(variables)})),
   };
 }

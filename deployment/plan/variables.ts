@@ -28,6 +28,8 @@ export const MEANINGS: Readonly<Record<string, string>> = {
   namespace: 'the namespace of the StatefulSet',
   all: 'the client URL of each member, with commas',
   http: 'the URLs of --listen-client-http-urls that this machine can reach, with commas',
+  backup: 'the file of the backup, if you have one of your own',
+  saved_keys: 'the file with the saved keys',
   new_name: 'the name of the new member',
   new_peer: 'the peer URL of the new member',
   new_client: 'the client URL of the new member',
@@ -40,6 +42,7 @@ export const MEANINGS: Readonly<Record<string, string>> = {
 export const CONSENTS: Variables = {
   downtime: 'no',
   discard_writes: 'no',
+  other_cluster: 'no',
   sure: "''",
   settings: 'unknown',
   v2_keys: 'save',

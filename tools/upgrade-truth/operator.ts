@@ -129,8 +129,8 @@ export class Operator {
     } else if (says('start etcd there') && successor !== undefined) {
       cluster.members.push(successor);
       cluster.start(successor);
-    } else if (says('copy backup.db and backup.members')) {
-      for (const name of ['backup.db', 'backup.members'])
+    } else if (says('copy backup-')) {
+      for (const [name] of text.matchAll(/backup-\w+\.(?:db|members)/g))
         copyFileSync(join(this.backupFolder, name), join(machine.home, name));
     } else if (says('put back etcd')) {
       machine.release = release;

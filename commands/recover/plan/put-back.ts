@@ -22,7 +22,8 @@ export function readCommand(deletion: Deletion): string {
   return `etcdctl get --rev ${revision - 1} ${range.join(' ')}`;
 }
 
-export const SAVED_KEYS_FILE = 'dropped-keys.jsonl';
+/** runbookOf() fills in the id, so the script of another choice of side does not take this file. */
+export const SAVED_KEYS_FILE = 'dropped-keys-$plan.jsonl';
 
 /** `etcdctl txn` reads Go's string literals, and `-w fields` prints them, so a key or a value can have any bytes. */
 export const PUT_BACK_FUNCTIONS: Functions = {
@@ -38,7 +39,7 @@ export const PUT_BACK_FUNCTIONS: Functions = {
   done <<<"$keys"`,
   saved_field: `
   local pattern="\\"$1\\": *\\"?([^\\",}]*)"
-  [[ $line =~ $pattern ]] || stop "a line of ${SAVED_KEYS_FILE} has no $1." 'Only remove whole lines.' || return
+  [[ $line =~ $pattern ]] || stop "a line of $saved_keys has no $1." 'Only remove whole lines.' || return
   echo "\${BASH_REMATCH[1]}"`,
   saved_name: `
   local pattern='"name": *"(([^"\\]|\\\\.)*)"'
@@ -46,7 +47,7 @@ export const PUT_BACK_FUNCTIONS: Functions = {
   saved_bytes: `${IN_SUBSHELL}
   set -o pipefail; saved_field "$1" | base64 -d | od -An -v -tx1 | escaped`,
   put_saved_keys: `
-  local line key kept request; [ -r ${SAVED_KEYS_FILE} ] || stop "$PWD/${SAVED_KEYS_FILE} is missing." || return
+  local line key kept request; [ -r "$saved_keys" ] || stop "$saved_keys is missing in $PWD." || return
   while read -r line || [ "$line" ]; do
     case $line in
       '') continue ;;
@@ -60,7 +61,7 @@ export const PUT_BACK_FUNCTIONS: Functions = {
       *) continue ;;
     esac
     unless_changed "\\"$key\\"" "$kept" "$request" "$(saved_name)" || return
-  done <${SAVED_KEYS_FILE}`,
+  done <"$saved_keys"`,
 };
 
 const where = 'On one machine';

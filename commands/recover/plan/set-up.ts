@@ -15,7 +15,7 @@ import {examinedFunctions, examinedVariables, examinedWords} from './examined.ts
 import {aloneOn} from './first-step.ts';
 import {RECOVERY_FUNCTIONS} from './functions.ts';
 import {configOf, type Plan} from './plan.ts';
-import {PUT_BACK_FUNCTIONS} from './put-back.ts';
+import {PUT_BACK_FUNCTIONS, SAVED_KEYS_FILE} from './put-back.ts';
 import {settingsFunctions} from './settings-checks.ts';
 import {V2_FUNCTIONS} from './v2-keys.ts';
 
@@ -92,6 +92,7 @@ export function withSetUp(plan: Plan, parts: readonly Part[]): Runbook {
     ids: word([...ids].join()),
     gone: word(away.flatMap(({peerUrls}) => peerUrls).join(' ')),
     seen: examinedWords(outage),
+    saved_keys: SAVED_KEYS_FILE,
     ...clientVariables(site, release),
   };
   return runbookOf(

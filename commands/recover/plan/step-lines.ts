@@ -390,7 +390,7 @@ export class StepLines {
     const commands = [
       ...this.closedChecks(),
       ...this.given(file?.path, true).commands,
-      restoreCommand({file: name, initialCluster, token, bump, skipsHashCheck}),
+      restoreCommand({file: word(name), initialCluster, token, bump, skipsHashCheck}),
     ];
     const from = file === undefined ? aloneOn(this.plan) : undefined;
     return stepOn(`Restore ${namesOf(machines)}, and keep the old files`, machines, (machine) => ({

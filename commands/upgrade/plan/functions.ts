@@ -3,7 +3,8 @@
 // `http` has the URLs that answer HTTP requests, if those in `all` serve only gRPC.
 import {PROBE_KEY} from '../../../deployment/plan/shell/checks.ts';
 import type {Functions} from '../../../deployment/plan/shell/functions.ts';
-import {fileTool} from '../../../deployment/plan/shell/restore.ts';
+import {backupFunctions} from './backup-functions.ts';
+import {LOCK_FUNCTIONS} from './lock-functions.ts';
 
 const OF_MEMBER: Functions = {
   field: `# NAME, in the status of the member.
@@ -56,10 +57,10 @@ const OF_CLUSTER: Functions = {
     { echo "all= must have one URL for each of the $(wc -l <<<"$list") members."; false; }`,
   may_restart: `
   local state; state=$(own_state) || return
-  [[ $state = @(closed|unreachable) ]] || within 'the other members to be healthy' others_serve`,
+  [[ $state = @(closed|unreachable) ]] || within 'the other members to be healthy' take_turn`,
   may_roll_back: `# A member that does not serve is of no use to the others.
   local state; state=$(own_state) || return
-  [ "$state" != serving ] || within 'the other members to be healthy' others_serve`,
+  [ "$state" != serving ] || within 'the other members to be healthy' take_turn`,
   has_no_alarm: `
   local alarms; alarms=$(etcdctl alarm list) && { [ ! "$alarms" ] || stop "an alarm is active: $alarms"; }`,
   lists_members: `# [TEXT that the client URLs of each must have]
@@ -193,33 +194,7 @@ const OF_V2: Functions = {
   keys=$(v2 ls /) && while IFS= read -r key; do [ ! "$key" ] || v2 rm --recursive "$key" || return; done <<<"$keys"`,
 };
 
-/** `release`: that of the tool which restores the backup. */
-const ofBackup = (release: string): Functions => ({
-  revision_of: `${fileTool(release)} snapshot status "$1" -w fields | revision_in`,
-  // A cluster that needs a restore may no longer list its members.
-  save_backup: `# It keeps an existing one, because the members may have moved since.
-  { [ -e backup.db ] && [ -s backup.members ]; } || etcdctl member list >backup.members || return
-  [ -e backup.db ] || slowly etcdctl snapshot save backup.db || return
-  [ "$(find backup.db -mmin -1440)" ] || stop 'backup.db is older than a day.' 'Move it away.' || return
-  ${fileTool(release)} snapshot status backup.db -w table`,
-  use_backup: `
-  local sum; sum=$(sha256sum <backup.db) && cluster=$(cluster_in <backup.members) || return
-  work=$dir/restore-\${sum::12} peer=$(name=$name awk -F', ' '$3 == ENVIRON["name"] {print $4}' backup.members)
-  [[ $peer && ,$cluster != *,=* ]] || stop "backup.members must have the name of each member, and $name among them."`,
-  have_all_stopped: `
-  local peers; peers=$(awk -F', ' '{gsub(",", " ", $4); printf "%s ", $4}' backup.members) || return
-  local -a peer_urls; read -ra peer_urls <<<"$peers" && are_closed "\${peer_urls[@]}"`,
-  is_restored: `[ -e "$work/replaced" ] && echo "$name already has this backup. To restore it again, rename $work."`,
-  is_not_newer: `
-  local saved own db=$dir/member/snap/db; saved=$(revision_of backup.db) || return
-  [ "$discard_writes" != yes ] && { [ -e "$dir/member" ] || [ -e "$wal" ]; } || return 0
-  case $(lock_state) in free) own=$(revision_of "$db") ;; locked) own=$(field Revision) ;; esac
-  [ "$own" ] && [ "$own" -le "$saved" ] ||
-    stop "the backup has revision $saved, and $name has \${own:-one that cannot be read}." \\
-      'If all writes after the backup may be lost, set discard_writes=yes.'`,
-});
-
 export const upgradeFunctions = (release: string): Functions => ({
   ...{...OF_MEMBER, ...OF_CLUSTER, ...OF_LEADER, ...OF_COMPARISON, ...OF_VERSIONS},
-  ...{...OF_REPLACING, ...OF_V2, ...ofBackup(release)},
+  ...{...OF_REPLACING, ...OF_V2, ...LOCK_FUNCTIONS, ...backupFunctions(release)},
 });

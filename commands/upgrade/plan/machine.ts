@@ -17,6 +17,8 @@ import {flagChange} from '../words.ts';
 import {type Item, itemsOf} from './numbered.ts';
 
 const MAY_RESTART = 'may_restart';
+/** After the stop, and again after the start, because a cluster of two has no quorum in between. */
+export const UNLOCK = 'unlock';
 /** After the margin of a diff, and before a comma. */
 const PATHS_WIDTH = WIDTH - '    #   @@ ,'.length;
 
@@ -54,7 +56,7 @@ export class MachineLines {
 
   /** `guard`: the command that succeeds once the cluster can do without this member. */
   stop(guard = MAY_RESTART): Item[] {
-    return this.statefulSet === undefined ? [guard, 'stop_member'] : [onDeleteWords(this.statefulSet)];
+    return this.statefulSet === undefined ? [guard, 'stop_member', UNLOCK] : [onDeleteWords(this.statefulSet)];
   }
 
   /** Of a member that was removed. A StatefulSet would stop all. */
@@ -69,7 +71,7 @@ export class MachineLines {
 
   startChanged(guard = MAY_RESTART): Item[] {
     const lines = this.manager.start(true);
-    if (this.statefulSet !== undefined) return [guard, ...itemsOf(lines)];
+    if (this.statefulSet !== undefined) return [guard, ...itemsOf(lines), UNLOCK];
     return lines.every(({kind}) => kind === 'shell') ? ['start_changed'] : lines;
   }
 

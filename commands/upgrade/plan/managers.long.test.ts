@@ -148,6 +148,7 @@ ${indented(fields, 8)}
         // While the plan waits, the controller would delete the pod.
         `sleep() { ${kubectl} -n shop delete pod store-0; }`,
         ...setUp,
+        'backup=backup.db',
         'member_log() { :; }',
         ...['knows_member', patch, deletion, 'stop_member', 'start_member'],
       ],

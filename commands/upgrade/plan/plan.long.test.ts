@@ -97,6 +97,33 @@ describe.runIf(HAS_BINARIES).concurrent('one static pod', () => {
     expect(output).not.toContain(PASSWORD);
   });
 
+  test('a backup of another cluster is neither kept nor restored, unless the operator wants that', async ({
+    onTestFinished,
+  }) => {
+    const route = [{release: '3.4.23'}, {release: '3.5.16'}];
+    const [own, other] = await Promise.all([clusterFor(route), clusterFor(route)]);
+    for (const {close} of [own, other]) onTestFinished(close);
+    const [{operator}, [machine], [foreign]] = [own, own.machines, other.machines];
+    for (const part of [1, 2]) await other.operator.follow(part);
+    const bring = (end, name) =>
+      copyFileSync(join(foreign.home, `backup-${other.operator.id}.${end}`), join(machine.home, `${name}.${end}`));
+    for (const name of ['backup', 'named']) bring('db', name);
+    for (const step of ['1', '2.1']) await operator.run(machine, step);
+    await expect(operator.run(machine, '2.2 backup=named.db')).rejects.toThrow(
+      'STOP: named.db is from another cluster',
+    );
+    const saved = `backup-${operator.id}.db`;
+    expect(await operator.run(machine, `2.2 backup=${saved}`)).toContain(`The backup is ${machine.home}/${saved}`);
+    bring('members', 'named');
+    await expect(operator.run(machine, '5.1 backup=named.db discard_writes=yes')).rejects.toThrow(
+      /STOP: named.db is not from the cluster whose data cp1 has.*other_cluster=yes/s,
+    );
+    await operator.run(machine, '5.1 other_cluster=yes discard_writes=yes');
+    await operator.run(machine, `5.1 backup=${saved}`);
+    copyFileSync(join(machine.home, 'named.db'), join(machine.home, saved));
+    await expect(operator.run(machine, '5.1')).rejects.toThrow('is not the file that was saved');
+  });
+
   test('a member that comes back without its data ends the plan, also if the turn is repeated', async ({
     onTestFinished,
   }) => {
@@ -140,7 +167,7 @@ describe.runIf(HAS_BINARIES).concurrent('one static pod', () => {
     const {operator, machines, close} = await clusterFor([{release: '3.5.16'}, {release: '3.6.18'}], {by: 'restoring'});
     onTestFinished(close);
     const [machine] = machines;
-    await operator.call(machine, 'etcdctl snapshot save backup.db && etcdctl member list >backup.members');
+    await operator.call(machine, 'etcdctl snapshot save "$backup" && etcdctl member list >"$(members_file)"');
     for (const step of ['2.1', '2.2', '2.3']) await operator.run(machine, step);
     await expect(operator.run(machine, '2.4', {before: 'put_in_place() { exit 130; }'})).rejects.toThrow();
     expect(existsSync(join(machine.home, 'data/member'))).toBe(false);
@@ -148,6 +175,24 @@ describe.runIf(HAS_BINARIES).concurrent('one static pod', () => {
     await operator.follow(2);
     expect(await operator.call(machine, 'etcdctl get k')).toContain('k\nv');
     expect(machine.starts.map((start) => start.split(' ')[0])).toEqual(['3.5.16', '3.6.18']);
+  });
+});
+
+describe.runIf(HAS_BINARIES).concurrent('three static pods whose steps start together', () => {
+  test('one step stops its member, and the lock is gone afterwards', async ({onTestFinished}) => {
+    const {operator, machines, close} = await clusterFor([{release: '3.4.23'}, {release: '3.5.16'}], {size: 3});
+    onTestFinished(close);
+    for (const part of [1, 2]) await operator.follow(part);
+    // Each has seen healthy peers before any goes on.
+    const meet = 'touch "../met-$name"; until [ "$(ls ../met-* | wc -l)" = 3 ]; do command sleep .1; done';
+    const hasLost = '[ -e manifests/etcd.yaml ] && [ "$(ls ../*/manifests/etcd.yaml | wc -l)" != 3 ]';
+    const sleep = `sleep() { if ${hasLost}; then SECONDS=$((SECONDS + 300)); else command sleep 1; fi; }`;
+    const before = `${sleep}; eval "real_$(declare -f can_lock)"; can_lock() { ${meet}; real_can_lock; }`;
+    const ends = await Promise.all(machines.map((machine) => operator.attempt(machine, '3.1 order=any', {before})));
+    expect(machines.filter(isParked)).toHaveLength(1);
+    expect(ends.map(({code}) => code === 0)).toEqual(machines.map(isParked));
+    const running = machines.find((machine) => !isParked(machine));
+    expect(await operator.call(running, 'etcdctl get etcdsim-upgrade-lock')).not.toContain('etcdsim-upgrade-lock');
   });
 });
 
@@ -249,11 +294,11 @@ describe.runIf(HAS_BINARIES).concurrent('three static pods on their way to 3.6',
     await operator.run(machine, stop);
     operator.edit(machine, '3.3');
     for (const step of [stop, '3.3', '3.3']) await operator.run(machine, step);
-    expect(readFileSync(join(machine.home, 'etcd.yaml.3.5.16'), 'utf8')).toContain('etcd:3.5.16-0');
-    const backup = readFileSync(join(machine.home, 'backup.db'));
+    expect(readFileSync(join(machine.home, `etcd.yaml.3.5.16.${operator.id}`), 'utf8')).toContain('etcd:3.5.16-0');
+    const backup = readFileSync(join(machine.home, `backup-${operator.id}.db`));
     await operator.call(machine, 'etcdctl put later 1');
     await operator.run(machine, '2.2');
-    expect(readFileSync(join(machine.home, 'backup.db')).equals(backup)).toBe(true);
+    expect(readFileSync(join(machine.home, `backup-${operator.id}.db`)).equals(backup)).toBe(true);
   });
 
   test.sequential('half-way, a new plan moves another member, and a third brings it back while it is down', async () => {
@@ -279,7 +324,8 @@ describe.runIf(HAS_BINARIES).concurrent('three static pods on their way to 3.6',
 
   test.sequential('a restore replaces no data while another member runs', async () => {
     const [machine, other] = machines;
-    for (const name of ['backup.db', 'backup.members']) copyFileSync(join(machine.home, name), join(other.home, name));
+    for (const name of ['db', 'members'].map((end) => `backup-${operator.id}.${end}`))
+      copyFileSync(join(machine.home, name), join(other.home, name));
     await operator.run(other, '5.2 discard_writes=yes');
     await expect(operator.run(other, '5.3 discard_writes=yes')).rejects.toThrow('a member still runs at');
     expect(readdirSync(join(other.home, 'data'))).toEqual(['member']);

@@ -8,6 +8,7 @@ import {fileTool, restoreCommand} from '../../../deployment/plan/shell/restore.t
 import type {Site} from '../../../deployment/plan/site.ts';
 import {type Restore, revisionBumpOf} from '../../../deployment/steps/steps.ts';
 import type {PlanLine} from '../../../reports/upgrade/upgrade-page.ts';
+import {BACKUP, BACKUP_MEMBERS} from './backup-functions.ts';
 import {ALL_HEALTHY, clusterCommands, listCheck, releaseCheck} from './cluster-commands.ts';
 import {MachineLines, putBackOf} from './machine.ts';
 import {type Draft, heading, type Item, itemsOf} from './numbered.ts';
@@ -29,7 +30,7 @@ export function backupItems(release: string, site: Site): Item[] {
 interface Restoring {
   readonly release: string;
   readonly skipsHashCheck: boolean;
-  /** Bring backup.db and backup.members to a machine. */
+  /** Bring the backup and the list of its members to a machine. */
   readonly files: readonly PlanLine[];
   /** For a stopped member. */
   readonly changes: readonly Item[];
@@ -46,13 +47,13 @@ const unlessRestored = (...words: string[]): string[] => [
 function restoreItems({release, skipsHashCheck, files, changes, isReplaced}: Restoring, site: Site): Item[] {
   const manager = linesOf(site.manager);
   const together = manager.together?.('');
-  const options = {file: 'backup.db', initialCluster: '"$cluster"', token: 'restored', skipsHashCheck};
+  const options = {file: '"$backup"', initialCluster: '"$cluster"', token: 'restored', skipsHashCheck};
   const restore = restoreCommand({...options, bump: revisionBumpOf(release)});
   // A member of the old cluster that still runs would take writes that are then lost. A StatefulSet has stopped all.
   const closed = together === undefined ? ['have_all_stopped &&'] : [];
   const tool = releaseOfTool(fileTool(release), release);
-  const room = ['size=$(mib_of backup.db) &&', `has_room "$dir" $((size + ${WAL_MIB}))`];
-  // A new machine is not in backup.members, and only stops.
+  const room = ['size=$(mib_of "$backup") &&', `has_room "$dir" $((size + ${WAL_MIB}))`];
+  // A new machine is not among the members of the backup, and only stops.
   const ofRunning = (...words: string[]): Item[] => (isReplaced ? [words] : ['use_backup', unlessRestored(...words)]);
   const ofBackup = `For each member${isReplaced ? ' of the backup, on its old machine' : ''}`;
   return [
@@ -93,7 +94,7 @@ function startItems(site: Site, isTogether: boolean): Item[] {
 export function restorePart(release: string, site: Site, isReplaced: boolean): Draft {
   const putBack = putBackOf(site)?.(`${release}.backup`);
   const changes = itemsOf(putBack ?? [byHand(`put back etcd ${release} and your copy of its configuration`)]);
-  const files = [byHand('copy backup.db and backup.members into the folder of this shell')];
+  const files = [byHand(`copy ${BACKUP} and ${BACKUP_MEMBERS} into the folder of this shell`)];
   const tools = [...new Set(['etcdctl', fileTool(release)])].map((tool) => `${tool} ${release}`);
   const items = [
     prose(
@@ -114,10 +115,10 @@ export function restorePlan({from, release, skipsHashCheck, configure, steps}: R
     step.kind === 'replace-binary' ? machine.replaceBinary(step.release) : machine.changeFlags(step),
   );
   const files = [
-    byHand('copy your snapshot, unpacked, to backup.db in the folder of this shell'),
+    byHand(`copy your snapshot, unpacked, to ${BACKUP} in the folder of this shell`),
     // The list in a snapshot can lack names, and the new cluster can have other machines.
     byHand(
-      'write backup.members there, one line for each member as in `etcdctl member list`: 0, started, NAME, PEER-URL, CLIENT-URL',
+      `write ${BACKUP_MEMBERS} there, one line for each member as in \`etcdctl member list\`: 0, started, NAME, PEER-URL, CLIENT-URL`,
     ),
   ];
   const changes = [...copies, ...machine.changes()];

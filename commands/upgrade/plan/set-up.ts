@@ -18,6 +18,7 @@ import {
 } from '../../../deployment/plan/variables.ts';
 import {minorOf} from '../../../server-core/release/release.ts';
 import {newestOf} from '../../../server-core/release/released.ts';
+import {BACKUP} from './backup-functions.ts';
 import {upgradeFunctions} from './functions.ts';
 import type {Draft} from './numbered.ts';
 import {heading} from './numbered.ts';
@@ -41,7 +42,7 @@ export interface Needs {
 
 /** A member preallocates a segment of its WAL, and then the next one. */
 export const WAL_MIB = 128;
-const MEMBER_COUNT = '"$(grep -c . backup.members)"';
+const MEMBER_COUNT = '"$(backup_members | grep -c .)"';
 const SHELL_TOOLS = 'awk du find flock od sed sha256sum timeout';
 
 export const NEW_URLS = byHand('repeat step 1 on this machine, with the URLs that the members have now in all=');
@@ -62,6 +63,7 @@ function variablesOf(site: Site, {tool, hasNewMachines}: Needs): Variables {
     ...machineVariables(site, site),
     all: wordOr(all, 'CLIENT-URLS'),
     http: hasHttpUrls === true ? '<HTTP-URLS>' : "''",
+    backup: BACKUP,
     gone: "''",
     todo: '1',
     mark: "''",

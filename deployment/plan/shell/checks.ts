@@ -65,10 +65,11 @@ export const MACHINE_CHECKS: Functions = {
  */
 export const MEMBER_CHECKS: Functions = {
   newest_wal: `local files=("\${wal:-$dir/member/wal}"/*.wal); [ ! -e "\${files[-1]}" ] || echo "\${files[-1]}"`,
-  wal_owner: `# Prints the id of the member, from the head of its WAL.
-  local file byte found=0 bits=0 head=' 08 01 10( [89a-f].)* .. 1a .. 08(( [89a-f].)* ..)'; file=$(newest_wal)
+  wal_owner: `# [cluster]. Prints the id of the member, or of its cluster, from the head of its WAL.
+  local file byte found=0 bits=0 n='( [89a-f].)* ..' head; file=$(newest_wal)
+  head=" 08 01 10$n 1a .. 08($n) 10($n)"
   [ "$file" ] && [[ $(od -An -v -tx1 -N64 "$file" | tr -d '\\n') =~ $head ]] || return 0
-  for byte in \${BASH_REMATCH[2]}; do found=$((found | (0x$byte & 127) << bits)) bits=$((bits + 7)); done
+  for byte in \${BASH_REMATCH[$# ? 4 : 2]}; do found=$((found | (0x$byte & 127) << bits)) bits=$((bits + 7)); done
   printf '%x\\n' "$found"`,
   lock_state: `# Prints free or locked.
   [ ! -e "$dir/member/snap/db" ] || flock -n -E 75 "$dir/member/snap/db" true

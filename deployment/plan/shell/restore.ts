@@ -33,8 +33,8 @@ export const restoreFunctions = (release: string): Functions => ({
 });
 
 export interface RestoreOptions {
+  /** These two are words of the shell. */
   readonly file: string;
-  /** As a word of the shell. */
   readonly initialCluster: string;
   readonly token: string;
   readonly bump: number;
@@ -43,7 +43,7 @@ export interface RestoreOptions {
 
 /** The words of the command that gives the stopped member on this machine the data of a snapshot file. */
 export const restoreCommand = ({file, initialCluster, token, bump, skipsHashCheck}: RestoreOptions): string[] => [
-  `replace_data restore_file ${word(file)}`,
+  `replace_data restore_file ${file}`,
   `--initial-cluster ${initialCluster}`,
   `--initial-cluster-token ${word(token)}`,
   ...(bump === 0 ? [] : [`--bump-revision ${bump} --mark-compacted`]),

@@ -168,6 +168,11 @@ export class PodOperator {
     this.path = path;
   }
 
+  /** It is in the names of the script's files. */
+  get id(): string {
+    return this.runbook.id;
+  }
+
   /** `step`: its number and its values. The paths of the machine are in its folder. */
   attempt(
     machine: Machine,

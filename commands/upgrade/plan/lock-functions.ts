@@ -1,0 +1,33 @@
+// commands/upgrade/plan/lock-functions.ts: steps that start together on several machines stop only one member. Each would
+// see healthy peers, so the look at them and the stop happen under a lock in the cluster. Once the member is down, that
+// look keeps the others waiting. deployment/plan/shell/functions.ts has the rules of these functions.
+import type {Functions} from '../../../deployment/plan/shell/functions.ts';
+
+const KEY = 'etcdsim-upgrade-lock';
+/** Longer than the stop of a member, and shorter than a step waits. So the lock of an operator who has gone away ends in time. */
+const TTL_SECONDS = 240;
+
+/** The value of the key is a digest of the holder's name, because etcdctl txn would need quotes for some names. */
+export const LOCK_FUNCTIONS: Functions = {
+  lock_value: 'sha256sum <<<"$name" | cut -c -16',
+  lock: `# It also renews the lock of an earlier try.
+  local lease own condition said; own=$(lock_value) && lease=$(etcdctl lease grant ${TTL_SECONDS}) || return
+  read -r _ lease _ <<<"$lease"
+  for condition in 'create("${KEY}") = "0"' "value(\\"${KEY}\\") = \\"$own\\""; do
+    said=$(printf '%s\\n\\nput --lease=%s ${KEY} %s\\n\\n\\n' "$condition" "$lease" "$own" | etcdctl txn)
+    [[ $said != SUCCESS* ]] || return 0
+  done
+  etcdctl lease revoke "$lease"; echo 'A step on another machine is stopping its member.'; false`,
+  unlock_at: `
+  local said lease; said=$(etcdctl get ${KEY} -w fields) || return
+  [[ $said = *"\\"$(lock_value)\\""* ]] || return 0
+  lease=$(sed -n 's/^"Lease" : //p' <<<"$said") && etcdctl lease revoke "$(printf %x "$lease")"`,
+  unlock: `# Without a quorum, a later step does it, or its lease ends.
+  local url; [[ $all = *,* ]] || return 0
+  for url in \${all//,/ }; do
+    [ "$(port_state "$url")" != open ] || ! on_url "$url" unlock_at >/dev/null 2>&1 || break
+  done`,
+  // A member without a quorum cannot take one away, and an alarm rejects the write.
+  can_lock: `[[ $all = *,* ]] && reads && [ ! "$(etcdctl alarm list)" ]`,
+  take_turn: 'others_serve && { ! can_lock || { lock && { others_serve || { unlock; false; }; }; }; }',
+};
