@@ -1,6 +1,8 @@
 // deployment/plan/runbook.ts: the steps of `upgrade` or `recover` as data. script.ts makes the script of it, and pasted.ts the
 // commands to paste.
+
 import {digestText} from '../../base/digest.ts';
+import {withEachField} from '../../base/nested-fields.ts';
 import type {PlanLine} from '../../reports/upgrade/upgrade-page.ts';
 import {type Command, continued, word} from './lines.ts';
 import {MACHINE_CHECKS, MEMBER_CHECKS} from './shell/checks.ts';
@@ -74,8 +76,13 @@ export const commandsIn = (steps: readonly Step[]): string => steps.flatMap(({co
 export const fitsAnyMember = ({variables}: Runbook): boolean => 'name' in variables;
 
 /** A file belongs to its script, whose id depends on the steps that name the file. So they write `backup-$plan.db`. */
-export const withId = <Data>(data: Data, id: string): Data =>
-  JSON.parse(JSON.stringify(data).replace(/(?<=\b(?:backup|dropped-keys)-)\$plan\b/g, id));
+export const withId = (text: string, id: string): string =>
+  text.replace(/(?<=\b(?:backup|dropped-keys)-)\$plan\b/g, id);
+
+function textsWithId(field: unknown, id: string): unknown {
+  if (Array.isArray(field)) return field.map((item) => textsWithId(item, id));
+  return typeof field === 'string' ? withId(field, id) : field;
+}
 
 /** It has only the functions and variables that its steps use. */
 export function runbookOf(contents: Contents, functions: Functions): Runbook {
@@ -85,12 +92,13 @@ export function runbookOf(contents: Contents, functions: Functions): Runbook {
   const used = (variables: Variables): Variables =>
     Object.fromEntries(Object.entries(variables).filter(([name]) => read.has(name) || name.startsWith('ETCDCTL_')));
   const id = digestText(JSON.stringify([contents, definitions])).slice(0, 6);
+  const {parts, variables} = withEachField(contents, (_name, field) => textsWithId(field, id));
   return {
     ...contents,
     id,
     definitions,
-    parts: withId(contents.parts, id),
-    variables: used({...withId(contents.variables, id), plan: id, ...CONSENTS}),
+    parts,
+    variables: used({...variables, plan: id, ...CONSENTS}),
     members: contents.members.map(({name, variables}) => ({name, variables: used(variables)})),
   };
 }
