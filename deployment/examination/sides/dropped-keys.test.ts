@@ -67,6 +67,13 @@ test.each([
     {k: 'taken-back'},
     {k: 'taken-back'},
   ],
+  [
+    'two logs that have parted',
+    ['ab put a', 'ab put b', 'a put a', 'a put d', 'b put b', 'b put c'],
+    [],
+    {b: 'taken-back', c: 'lost'},
+    {a: 'taken-back', d: 'lost'},
+  ],
   ['a later backup', ['ab put k', 'a put k', 'a put n'], [], {}, {k: 'taken-back', n: 'lost'}],
   ['a deletion in a later backup', ['ab put k', 'a delete k'], [], {}, {k: 'brought-back'}],
   ['a compacted deletion', ['ab put k', 'a delete k', 'a compact'], [], {k: 'lost'}, {k: 'perhaps-brought-back'}],

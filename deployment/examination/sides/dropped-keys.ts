@@ -1,6 +1,18 @@
 // deployment/examination/sides/dropped-keys.ts: the writes of one side that are dropped if the data of another is kept.
 // Guarantee: a key on which they differ is left out only with evidence that the kept side has had the other's last write to it.
 // Neither the height of a revision nor the number of keys is such evidence.
+//
+// An example with two logs. The members parted after revision 3, and neither has compacted:
+//
+//   revision   the kept side   the other side
+//   2          put a=1         put a=1
+//   3          put b=1         put b=1
+//   4          put a=2         put b=2
+//   5          put d=1         put c=1
+//
+// `a` loses nothing, because the other's last write to it is among the kept versions. `b` is taken back from 2 to 1, and `c`
+// is lost. `d` loses nothing, because the other side never had it. After a compaction there, it could have deleted `d`
+// without a trace, and its log would have to tell.
 import {must} from '../../../base/assert.ts';
 import type {ByteString} from '../../../base/byte-string.ts';
 import type {KeyFate} from '../../../reports/recover/recovery-answer.ts';
@@ -23,16 +35,23 @@ interface Evidence {
   readonly log: OtherLog;
   readonly sharedRevision: number;
   readonly key: ByteString;
+  /** What the other's log asks to do with the key, in its order. */
   readonly writes: readonly LoggedWrite[];
 }
+
+const NOT_IN_LOG = -1;
+const NEVER_COMPACTED = 0;
+const FIRST_VERSION = 1;
+
+const isDeletion = ({checksum}: Version | LoggedWrite): boolean => checksum === undefined;
 
 /** The kept database has that write among the earlier versions of the key. A key that is created again repeats its versions. */
 function isEarlierVersion(write: Version, {kept, other, log, key, writes}: Evidence): boolean {
   const countIn = ({ofKey}: Versions): number => ofKey.get(key)?.filter((one) => isAlike(one, write)).length ?? 0;
   if (!log.isShared) return hasVersion(kept, key, write);
-  if (write.checksum !== undefined) return countIn(kept) >= countIn(other);
+  if (!isDeletion(write)) return countIn(kept) >= countIn(other);
   // With shifted revisions, two deletions of a key can get the same one. So only one from before the log is told by its revision.
-  return writes.every(({checksum}) => checksum !== undefined) && hasVersion(kept, key, write);
+  return !writes.some(isDeletion) && hasVersion(kept, key, write);
 }
 
 /** Histories part only once. Sides with one log can have the same revision again, so for them a shared write proves less. */
@@ -41,58 +60,60 @@ const isFromBeforeTheyParted = ({revision}: Version, {kept, log, sharedRevision}
 
 /** The other side's state comes from a request that every member executes, and that of the kept side from a later one. */
 function isOverwrittenInLog({kept, other, log, key, writes}: Evidence): boolean {
-  const [own, theirs] = [currentOf(kept, key)?.checksum, currentOf(other, key)?.checksum];
-  const at = writes.findLastIndex(({checksum}) => checksum === theirs);
-  const later = writes.slice(at + 1);
+  const keptChecksum = currentOf(kept, key)?.checksum;
+  const otherChecksum = currentOf(other, key)?.checksum;
+  const otherPosition = writes.findLastIndex(({checksum}) => checksum === otherChecksum);
+  const otherWrite = writes[otherPosition];
+  const laterWrites = writes.slice(otherPosition + 1);
   // A creation fails on a member that has the key, and only a whole log shows that none had.
-  const isFirstCreation = writes[at]?.dependsOn === 'absence' && at === 0 && log.isWhole;
+  const isFirstCreation = otherWrite?.dependsOn === 'absence' && otherPosition === 0 && log.isWhole;
   // A member that has skipped the request would have no such version, and could create the key again.
-  const isSkipped =
-    theirs !== undefined &&
-    (later[0]?.dependsOn === 'absence' ||
-      (kept.compactedRevision === 0 && kept.ofKey.get(key)?.some(({checksum}) => checksum === theirs) !== true));
-  const isOnEveryMember = (writes[at]?.dependsOn === 'nothing' || isFirstCreation) && !isSkipped;
-  return log.isShared && isOnEveryMember && later.some(({checksum}) => checksum === own);
+  const isCreatedAgain = laterWrites[0]?.dependsOn === 'absence';
+  const keptVersions = kept.ofKey.get(key) ?? [];
+  const keptNeverHadIt =
+    kept.compactedRevision === NEVER_COMPACTED && !keptVersions.some(({checksum}) => checksum === otherChecksum);
+  const isSkipped = otherChecksum !== undefined && (isCreatedAgain || keptNeverHadIt);
+  const isOnEveryMember = (otherWrite?.dependsOn === 'nothing' || isFirstCreation) && !isSkipped;
+  return log.isShared && isOnEveryMember && laterWrites.some(({checksum}) => checksum === keptChecksum);
 }
 
 /**
- * The position of the last logged put, up to the kept one, that would have given the key to a member without it; -1 if there is none.
+ * The position of the last logged put, up to the kept one, that would have given the key to a member without it, or NOT_IN_LOG.
  * A conditional update fails on such a member, so it does not replace a deletion there.
  */
-function creationOf(own: Version, writes: readonly LoggedWrite[]): number {
-  const at = writes.findIndex(({checksum}) => checksum === own.checksum);
-  if (own.version === 1) return at;
-  return writes
-    .slice(0, at + 1)
-    .findLastIndex(({checksum, dependsOn}) => dependsOn !== 'other' && checksum !== undefined);
+function creationOf(keptVersion: Version, writes: readonly LoggedWrite[]): number {
+  const keptPosition = writes.findIndex(({checksum}) => checksum === keptVersion.checksum);
+  if (keptVersion.version === FIRST_VERSION) return keptPosition;
+  return writes.slice(0, keptPosition + 1).findLastIndex((write) => write.dependsOn !== 'other' && !isDeletion(write));
 }
 
 /** The other side has no trace of the key. It has never had it, or a compaction has removed its tombstone. */
-function fateWithoutTrace(own: Version, {other, log, sharedRevision, writes}: Evidence): KeyFate | undefined {
+function fateWithoutTrace(keptVersion: Version, {other, log, sharedRevision, writes}: Evidence): KeyFate | undefined {
   const {compactedRevision} = other;
-  if (compactedRevision === 0) return undefined;
-  const written = log.isShared ? creationOf(own, writes) : -1;
-  if (writes.slice(written + 1).some(({checksum}) => checksum === undefined)) return 'brought-back';
-  const isNewerThanCompaction = sharedRevision >= compactedRevision && own.createRevision > compactedRevision;
-  return written >= 0 || log.isWhole || isNewerThanCompaction ? undefined : 'perhaps-brought-back';
+  if (compactedRevision === NEVER_COMPACTED) return undefined;
+  const creation = log.isShared ? creationOf(keptVersion, writes) : NOT_IN_LOG;
+  if (writes.slice(creation + 1).some(isDeletion)) return 'brought-back';
+  const isNewerThanCompaction = sharedRevision >= compactedRevision && keptVersion.createRevision > compactedRevision;
+  return creation !== NOT_IN_LOG || log.isWhole || isNewerThanCompaction ? undefined : 'perhaps-brought-back';
 }
 
 function fateOf(evidence: Evidence): KeyFate | undefined {
   const {kept, other, key} = evidence;
-  const [own, write] = [currentOf(kept, key), other.ofKey.get(key)?.at(-1)];
+  const keptVersion = currentOf(kept, key);
+  const otherWrite = other.ofKey.get(key)?.at(-1);
   if (isOverwrittenInLog(evidence)) return undefined;
-  if (write === undefined) return fateWithoutTrace(must(own, 'one of the sides has the key'), evidence);
-  if (isEarlierVersion(write, evidence) || isFromBeforeTheyParted(write, evidence)) return undefined;
-  if (write.checksum === undefined) return 'brought-back';
-  return own === undefined ? 'lost' : 'taken-back';
+  if (otherWrite === undefined) return fateWithoutTrace(must(keptVersion, 'one of the sides has the key'), evidence);
+  if (isEarlierVersion(otherWrite, evidence) || isFromBeforeTheyParted(otherWrite, evidence)) return undefined;
+  if (isDeletion(otherWrite)) return 'brought-back';
+  return keptVersion === undefined ? 'lost' : 'taken-back';
 }
 
 export function droppedKeys(kept: Versions, other: Versions, log: OtherLog): Map<ByteString, KeyFate> {
   const leaseOfKey = new Map<ByteString, string>();
   for (const key of new Set([...kept.ofKey.keys(), ...other.ofKey.keys()])) {
-    const [own, theirs] = [currentOf(kept, key), currentOf(other, key)];
-    if (own?.checksum !== theirs?.checksum || own?.lease !== theirs?.lease)
-      leaseOfKey.set(key, must(own ?? theirs, 'one of the sides has the key').lease);
+    const [ofKept, ofOther] = [currentOf(kept, key), currentOf(other, key)];
+    if (ofKept?.checksum !== ofOther?.checksum || ofKept?.lease !== ofOther?.lease)
+      leaseOfKey.set(key, must(ofKept ?? ofOther, 'one of the sides has the key').lease);
   }
   const sharedRevision = lastSharedRevision(kept, other);
   const dropped = new Map<ByteString, KeyFate>();
