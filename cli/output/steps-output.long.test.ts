@@ -1,5 +1,6 @@
 // The scripts of `upgrade` and `recover` pass ShellCheck, for each manager.
 import {spawnSync} from 'node:child_process';
+import {readdirSync} from 'node:fs';
 import {join} from 'node:path';
 import {beforeAll, describe, expect, test} from 'vitest';
 import {findWorkflowChecks} from '../../base/testing/outside.ts';
@@ -39,6 +40,14 @@ describe.runIf(CHECKS !== undefined)('ShellCheck', () => {
       for (const member of cluster.members.slice(0, 2)) saved[member.name] = filesOf(member);
     }),
   );
+
+  test('passes the files that they are made of', () => {
+    const folder = join(import.meta.dirname, '../../deployment/plan/shell');
+    const files = readdirSync(folder, {recursive: true}).filter((name) => name.endsWith('.sh'));
+    expect(files).toContain(join('upgrade', 'lock.sh'));
+    const {status, stdout} = spawnSync(join(CHECKS, 'shellcheck'), files, {cwd: folder, encoding: 'utf8'});
+    expect([stdout, status]).toEqual(['', 0]);
+  });
 
   test('passes the scripts of upgrade', () => {
     const route = [{release: '3.5.33', emptiesV2: true, urls: true}, {release: '3.6.14'}, {release: '3.5.33'}];

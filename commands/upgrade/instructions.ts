@@ -120,7 +120,7 @@ function draftsOf(sections: readonly Section[], site: Site): Draft[] {
     return {title: titleOf(section), items};
   });
   const restores = moves.some(hasPointOfNoReturn) ? [restorePart(first, site, moves.some(replacesMachines))] : [];
-  return [...parts, ...rollbacks, ...restores];
+  return [...parts, ...[...rollbacks, ...restores].map((draft) => ({...draft, isOptional: true}))];
 }
 
 function sectionItems(section: Section, context: Context): Item[] {

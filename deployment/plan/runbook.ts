@@ -5,10 +5,8 @@ import {digestText} from '../../base/digest.ts';
 import {withEachField} from '../../base/nested-fields.ts';
 import type {PlanLine} from '../../reports/upgrade/upgrade-page.ts';
 import {type Command, continued, word} from './lines.ts';
-import {MACHINE_CHECKS, MEMBER_CHECKS} from './shell/checks.ts';
-import {BASIC_FUNCTIONS, type Functions, functionLines} from './shell/functions.ts';
-import {MEMBER_FUNCTIONS} from './shell/members.ts';
-import {TURN_FUNCTIONS} from './shell/turns.ts';
+import {PROBE_KEY} from './shell/checks.ts';
+import {type Functions, functionLines, readFunctions} from './shell/functions.ts';
 import {CONSENTS, type Variables} from './variables.ts';
 
 export interface Step {
@@ -35,9 +33,10 @@ export interface Group extends Heading {
   readonly steps: readonly Step[];
 }
 
-/** A part whose title begins with "Only to" is optional. */
 export interface Part {
   readonly title: string;
+  /** It is for going back, or for putting keys back. */
+  readonly isOptional?: boolean | undefined;
   /** A string is a paragraph. */
   readonly contents: readonly (Group | string)[];
 }
@@ -62,13 +61,10 @@ export interface Runbook extends Contents {
   readonly definitions: readonly string[];
 }
 
-export const COMMON_FUNCTIONS: Functions = {
-  ...BASIC_FUNCTIONS,
-  ...TURN_FUNCTIONS,
-  ...MACHINE_CHECKS,
-  ...MEMBER_CHECKS,
-  ...MEMBER_FUNCTIONS,
-};
+export const COMMON_FUNCTIONS: Functions = readFunctions(
+  ['basics.sh', 'turns.sh', 'machine-checks.sh', 'member-checks.sh', 'members.sh'],
+  {PROBE_KEY},
+);
 
 export const groupsOf = ({contents}: Part): Group[] => contents.filter((one) => typeof one !== 'string');
 export const stepsIn = (parts: readonly Part[]): Step[] => parts.flatMap(groupsOf).flatMap(({steps}) => steps);

@@ -1,12 +1,12 @@
-// deployment/plan/script.ts: a runbook as one script for all machines. shell/driver.ts has the part that is the same in each.
+// deployment/plan/script.ts: a runbook as one script for all machines. shell/driver.sh has the part that is the same in each.
 // Guarantee: it contains no password, and passes ShellCheck.
 import {groupBy} from '../../base/group-by.ts';
 import {listed} from '../../reports/format.ts';
 import {type Script, wrappedLine} from '../../reports/upgrade/upgrade-page.ts';
 import {word} from './lines.ts';
 import {chainLines, fitsAnyMember, type Group, type Runbook, type Step, stepsIn} from './runbook.ts';
-import {cleanStart, DRIVER_FUNCTIONS} from './shell/driver.ts';
-import {functionLines} from './shell/functions.ts';
+import {cleanStart} from './shell/driver.ts';
+import {readFunctions} from './shell/functions.ts';
 import {paragraphLines, usageLines, wholeList} from './step-list.ts';
 import {assignmentLines, CONSENTS, isPlaceholder, MEANINGS, type Variables} from './variables.ts';
 
@@ -151,7 +151,7 @@ export function scriptOf(runbook: Runbook): Script {
     '# The command line.',
     ...argumentLines(runbook),
     ...defined('choose_step', stepChoice(placed)),
-    ...functionLines(DRIVER_FUNCTIONS, Object.keys(DRIVER_FUNCTIONS).join(' ')),
+    ...Object.values(readFunctions(['driver.sh'])).flatMap((definition) => definition.split('\n')),
     'main "$@"',
   ];
   return {name, lines, preparation: introduction};

@@ -1,4 +1,5 @@
 // deployment/plan/step-list.ts: the list of the steps of a runbook, and how to run them.
+import {must} from '../../base/assert.ts';
 import {printable} from '../../base/printable.ts';
 import {listed} from '../../reports/format.ts';
 import {wrapped} from '../../reports/wrap.ts';
@@ -11,15 +12,18 @@ export const paragraphLines = (text: string, start = ''): string[] => wrapped(pr
 
 const isOneStep = (part: Part): boolean => new Set(stepsIn([part]).map(({number}) => number)).size === 1;
 
-function titleLines(part: Part, at: number): string[] {
+function titleLines(parts: readonly Part[], at: number): string[] {
+  const part = must(parts[at], 'the part exists');
   const groups = groupsOf(part);
-  if (groups.length === 0) return paragraphLines(`${part.title}:`, '  ');
+  const number = `${at + 1}. `.padStart(INDENT.length);
+  // Before another part, a part without steps keeps its number, or the list would seem to have a gap.
+  if (groups.length === 0)
+    return at === parts.length - 1
+      ? paragraphLines(`${part.title}:`, '  ')
+      : paragraphLines(`${part.title} (nothing to run)`, number);
   const names = groups.flatMap(({members = []}) => members).sort();
   const where = names.length > 0 ? `on ${listed(names)}` : groups[0]?.where.replace(/^./, (one) => one.toLowerCase());
-  return paragraphLines(
-    isOneStep(part) ? `${part.title} (${where})` : part.title,
-    `${at + 1}. `.padStart(INDENT.length),
-  );
+  return paragraphLines(isOneStep(part) ? `${part.title} (${where})` : part.title, number);
 }
 
 /** Only the parts, and where their steps run. The steps of optional parts are left to the script. */
@@ -28,9 +32,9 @@ export const shortList = ({parts}: Runbook): string[] =>
     const groups = groupsOf(part).map(
       ({where, steps}) => `${where}: ${steps.map((one) => one.number).join(', then ')}.`,
     );
-    if (groups.length === 0) return [];
-    const hasDetails = !isOneStep(part) && !part.title.startsWith('Only to');
-    return [...titleLines(part, at), ...(hasDetails ? paragraphLines(groups.join(' '), `${INDENT}  `) : [])];
+    if (groups.length === 0) return at === parts.length - 1 ? [] : titleLines(parts, at);
+    const hasDetails = !isOneStep(part) && part.isOptional !== true;
+    return [...titleLines(parts, at), ...(hasDetails ? paragraphLines(groups.join(' '), `${INDENT}  `) : [])];
   });
 
 const groupLines = ({where, steps}: Group): string[] => [
@@ -40,7 +44,7 @@ const groupLines = ({where, steps}: Group): string[] => [
 
 export const wholeList = ({parts}: Runbook): string[] =>
   parts.flatMap((part, at) => [
-    ...titleLines(part, at),
+    ...titleLines(parts, at),
     ...part.contents.flatMap((one) => {
       if (typeof one === 'string') return paragraphLines(one, INDENT);
       return isOneStep(part) ? [] : groupLines(one);

@@ -2,7 +2,7 @@
 import {execFileSync} from 'node:child_process';
 import {expect, test} from 'vitest';
 import {NO_MEMBER} from '../../../base/ids.ts';
-import {BASIC_FUNCTIONS, functionLines} from '../../../deployment/plan/shell/functions.ts';
+import {functionLines, readFunctions} from '../../../deployment/plan/shell/functions.ts';
 import {restoreFunctions} from '../../../deployment/plan/shell/restore.ts';
 import {commitRecordOf} from '../repairs.ts';
 import {save} from '../testing/outages.ts';
@@ -34,7 +34,7 @@ test.runIf(process.platform === 'linux')(
     const snap = (index) => `${'2'.padStart(16, '0')}-${index.toString(16).padStart(16, '0')}.snap`;
     const files = new Map(['db', snap(26), snap(27)].map((name) => [`member/snap/${name}`, Buffer.from('x')]));
     const command = 'set_snaps_aside own old 26 db && ls own/member/snap';
-    const functions = {...BASIC_FUNCTIONS, ...restoreFunctions('3.5.16'), ...RECOVERY_FUNCTIONS};
+    const functions = {...readFunctions(['basics.sh']), ...restoreFunctions('3.5.16'), ...RECOVERY_FUNCTIONS};
     const script = [...functionLines(functions, command), command].join('\n');
     expect(execFileSync('bash', ['-c', script], {cwd: save({own: files}), encoding: 'utf8'})).toBe(`${snap(26)}\n`);
   },

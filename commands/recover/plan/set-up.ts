@@ -15,9 +15,8 @@ import {examinedFunctions, examinedVariables, examinedWords} from './examined.ts
 import {aloneOn} from './first-step.ts';
 import {RECOVERY_FUNCTIONS} from './functions.ts';
 import {configOf, type Plan} from './plan.ts';
-import {PUT_BACK_FUNCTIONS, SAVED_KEYS_FILE} from './put-back.ts';
+import {SAVED_KEYS_FILE} from './put-back.ts';
 import {settingsFunctions} from './settings-checks.ts';
-import {V2_FUNCTIONS} from './v2-keys.ts';
 
 const idOf = ({input, foreign, listed: member}: Machine): string =>
   (input ?? foreign)?.log?.memberId ?? member?.id ?? '';
@@ -77,8 +76,6 @@ export const functionsFor = (manager: Manager, count: number, stopsAll: boolean,
   ...managerFunctions(manager, count, stopsAll),
   ...restoreFunctions(release),
   ...RECOVERY_FUNCTIONS,
-  ...V2_FUNCTIONS,
-  ...PUT_BACK_FUNCTIONS,
   ...settingsFunctions(manager),
 });
 

@@ -10,8 +10,7 @@ import type {PlanLine} from '../../../reports/upgrade/upgrade-page.ts';
 export type Item = Command | PlanLine | Heading | {readonly variables: Variables};
 
 /** A part before it has its number. */
-export interface Draft {
-  readonly title: string;
+export interface Draft extends Omit<Part, 'contents'> {
   readonly items: readonly Item[];
 }
 
@@ -60,7 +59,7 @@ export const itemsOf = (lines: readonly PlanLine[]): Item[] =>
   lines.map((line) => (line.kind !== 'shell' ? line : line.text.includes(' || ') ? `{ ${line.text}; }` : line.text));
 
 /** A step is work by hand and the commands after it. The only step of part 3 is step 3, and several are 3.1, 3.2 and so on. */
-export function numbered({title, items}: Draft, number: number): Part {
+export function numbered({items, ...part}: Draft, number: number): Part {
   const contents: (string | (Heading & {readonly steps: Work[]}))[] = [];
   const workFor = (item: Item): Work => {
     const group = contents.at(-1);
@@ -85,7 +84,7 @@ export function numbered({title, items}: Draft, number: number): Part {
       ? {...work, number: `${number}`}
       : {...work, number: `${number}.${all.indexOf(work) + 1}`, title: titleOf(work)};
   return {
-    title,
+    ...part,
     contents: needed.map((one) => (typeof one === 'string' ? one : {...one, steps: one.steps.map(stepOf)})),
   };
 }

@@ -8,8 +8,8 @@ import {fileTool, restoreCommand} from '../../../deployment/plan/shell/restore.t
 import type {Site} from '../../../deployment/plan/site.ts';
 import {type Restore, revisionBumpOf} from '../../../deployment/steps/steps.ts';
 import type {PlanLine} from '../../../reports/upgrade/upgrade-page.ts';
-import {BACKUP, BACKUP_MEMBERS} from './backup-functions.ts';
 import {ALL_HEALTHY, clusterCommands, listCheck, releaseCheck} from './cluster-commands.ts';
+import {BACKUP, BACKUP_MEMBERS} from './functions.ts';
 import {MachineLines, putBackOf} from './machine.ts';
 import {type Draft, heading, type Item, itemsOf} from './numbered.ts';
 import {NEW_URLS, releaseOfTool, WAL_MIB} from './set-up.ts';

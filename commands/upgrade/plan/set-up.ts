@@ -18,8 +18,7 @@ import {
 } from '../../../deployment/plan/variables.ts';
 import {minorOf} from '../../../server-core/release/release.ts';
 import {newestOf} from '../../../server-core/release/released.ts';
-import {BACKUP} from './backup-functions.ts';
-import {upgradeFunctions} from './functions.ts';
+import {BACKUP, upgradeFunctions} from './functions.ts';
 import type {Draft} from './numbered.ts';
 import {heading} from './numbered.ts';
 

@@ -4,7 +4,7 @@ import type {PlanLine} from '../../../reports/upgrade/upgrade-page.ts';
 import {continued, word} from '../lines.ts';
 import {kubectlOf, linesOf, onDeleteWords, type Stopping} from '../manager.ts';
 import type {Manager} from '../site.ts';
-import type {Functions} from './functions.ts';
+import {type Functions, functionsOf} from './functions.ts';
 
 const commandsOf = (lines: readonly PlanLine[]): string[] =>
   lines.map(({kind, text}) => (kind === 'shell' ? text : `ask_for ${word(text.replaceAll('`', '"'))}`));
@@ -17,19 +17,21 @@ const bodyOf = (text: string): string => (text.includes('\n') ? `\n  ${text}` : 
 const unlessRunning = (commands: readonly string[]): string =>
   `case $(lock_state) in locked) return ;; free) ;; *) return 1 ;; esac\n  ${chained(commands)}`;
 
+type Bodies = Readonly<Record<string, string>>;
+
 interface Commands extends Pick<Stopping, 'hasStopped'> {
   readonly stop: readonly string[];
   readonly start: readonly string[];
   readonly startChanged: readonly string[];
   /** Those that only this manager has. */
-  readonly functions?: Functions;
+  readonly functions?: Bodies;
 }
 
 /**
  * With OrderedReady, which is the default, the controller creates a pod only while all pods before it are ready, and it
  * replaces no pod that is not ready (Kubernetes: "StatefulSets", "Forced rollback").
  */
-const orderFunctions = (kubectl: string, name: string): Functions => ({
+const orderFunctions = (kubectl: string, name: string): Bodies => ({
   spec_of: `${kubectl} get statefulset ${word(name)} -o "jsonpath={.spec.$1}"`,
   may_scale_up: `
   local policy probes; policy=$(spec_of podManagementPolicy) || return
@@ -105,7 +107,9 @@ export function managerFunctions(given: Manager, count: number | string, stopsAl
     start_member: guarded(start),
     start_changed: guarded(startChanged),
   };
-  return Object.fromEntries(
-    Object.entries(functions).map(([name, body]) => [name, bodyOf(body.replaceAll(word('$unit'), '"$unit"'))]),
-  );
+  const bodies = Object.entries(functions).map(([name, body]) => [
+    name,
+    bodyOf(body.replaceAll(word('$unit'), '"$unit"')),
+  ]);
+  return functionsOf(Object.fromEntries(bodies));
 }
