@@ -154,7 +154,7 @@ export const ON_MODEL: Readonly<Record<string, Executed>> = {
     like: /--data-dir/,
     complete: (command) =>
       'etcdsim run healthy --seed 1 --members 1 --for 1s --release 3.5.16 --out healthy && ' +
-      `etcdsim data-dir export healthy/*/run.json data && ${command.replace('/var/lib/etcd', 'data')}`,
+      `etcdsim data-dir export healthy/*/run.json data && ${command.replace('COPY', 'data')}`,
     exitCode: EXIT_OK,
     prints: /NO PROBLEM FOUND/,
   },

@@ -165,11 +165,11 @@ function nextStep(answer: UpgradeAnswer, hasPlan: boolean): Block[] {
         'Before you start',
       ),
     ];
-  return data === undefined ? [paragraph(printable(questionWithData(answer)), 'Your own data')] : [];
+  return data === undefined ? questionWithData(answer) : [];
 }
 
 /** The same route and files. A path in a container is none on this machine, so it only says what to copy. */
-function questionWithData({upgrade: {route, now, by}, configs = []}: UpgradeAnswer): string {
+function questionWithData({upgrade: {route, now, by}, configs = []}: UpgradeAnswer): Block[] {
   const [from = '', ...next] = stagesFrom(route, now).map(({release}) => release);
   const [config] = configs;
   const inside = config?.dataDir === undefined ? config && dataDirInside(config, from) : undefined;
@@ -188,7 +188,7 @@ function questionWithData({upgrade: {route, now, by}, configs = []}: UpgradeAnsw
     inside === undefined
       ? `${config?.dataDir ?? 'the data directory'} of a stopped member`
       : `${inside} of a member's container`;
-  return `copy ${source} to this machine, and ask: ${command}`;
+  return [paragraph(printable(command), 'Your own data'), paragraph(printable(`COPY is a copy of ${source}.`))];
 }
 
 /** What the user has excluded from the search, as options. */
