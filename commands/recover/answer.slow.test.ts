@@ -390,6 +390,23 @@ test('entries beyond the commit index take effect in a quorum, and may be lost w
   expect(forced(two, 'leader').possibleLoss).toBeUndefined();
 });
 
+test('entries that only a newer .snap file proves are not said to be in the WAL', async () => {
+  const saved = {};
+  await happen({...OPTIONS, release: '3.4.23', members: 1}, async (context) => {
+    const [m1] = context.cluster.members;
+    await write(context, 'early', 25);
+    await m1.stop();
+    saved.old = filesOf(m1);
+    await m1.start();
+    await write(context, 'later', 30);
+    await m1.stop();
+    saved.live = filesOf(m1);
+  });
+  // An older copy was copied over the live directory.
+  const {advice} = await answerFor({m1: new Map([...saved.live, ...saved.old])}, undefined, {release: '3.4.23'});
+  expect(advice).toContainEqual(expect.stringMatching(/^The lost entries \d+ to \d+ are in no input\.$/));
+});
+
 test('3.7 takes only a database that is as new as the last snapshot in its WAL', async () => {
   const saved = {};
   await happen({...OPTIONS, release: '3.7.5', members: 1}, async (context) => {
@@ -510,6 +527,17 @@ describe('a single member', () => {
     expect([answer.isHealthy, answer.inputs[0].start.works]).toEqual([false, false]);
     expect(answer.overview[1].title).toBe('Install etcd 3.6');
     expect(answer.steps[2].lines[1].text).toBe('if it has etcd 3.5.16: replace the binary by etcd 3.6.18');
+  });
+
+  test('is told to change the manifest where it is, if no step has stopped its static pod', async () => {
+    const container = {
+      name: 'etcd',
+      image: 'images.example/etcd:3.5.16-0',
+      command: ['etcd', '--name=m1', '--data-dir=/data'],
+    };
+    const pod = JSON.stringify({apiVersion: 'v1', kind: 'Pod', spec: {containers: [container]}});
+    const {steps} = await answerFor({m1: single.healthy, 'etcd.yaml': pod}, undefined, {release: '3.5.16'});
+    expect(steps[2].lines[1].text).toContain('/etc/kubernetes/manifests/etcd.yaml');
   });
 
   test('names a large deletion, and the command that still reads the keys', async () => {

@@ -13,7 +13,8 @@ inChromium((browser) => {
   test('on a phone, each row has its bar, 3 lost entries show, a step is copied whole, and markup stays text', async () => {
     const {page} = browser;
     await page.setViewportSize({width: 390, height: 800});
-    const html = await renderRecoveryPage(SAMPLE_ANSWER, {name: 'steps.sh', lines: ['#!/bin/bash', MARKUP]});
+    const script = {name: 'steps.sh', lines: ['#!/bin/bash', MARKUP], preparation: ['Pull the image.'], hasNext: false};
+    const html = await renderRecoveryPage(SAMPLE_ANSWER, script);
     expect(html).toMatch(/<noscript><pre>WRITES MAY BE LOST\.[^<]+step 1 &amp;&amp;\n +finish<\/pre>/);
     await browser.open('recover', html);
     expect(await find('h1').textContent()).toBe('WRITES MAY BE LOST.');
@@ -22,6 +23,7 @@ inChromium((browser) => {
     expect(await find('.input h3').nth(2).textContent()).toBe(printable(MARKUP));
     expect(await find('img').count()).toBe(0);
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
+    expect(await find('.script .preparation').getByText('Pull the image.').isVisible()).toBe(true);
     const [download] = await Promise.all([page.waitForEvent('download'), find('.script a').click()]);
     expect(download.suggestedFilename()).toBe('steps.sh');
     expect(readFileSync(await download.path(), 'utf8')).toBe(`#!/bin/bash\n${MARKUP.toWellFormed()}\n`);
