@@ -7,14 +7,14 @@ import {changesOnRoute} from '../../deployment/config/on-route.ts';
 import {byHand, prose} from '../../deployment/plan/lines.ts';
 import {linesOf} from '../../deployment/plan/manager.ts';
 import {COPY_IF_BROKEN} from '../../deployment/plan/recover-first.ts';
-import type {Runbook} from '../../deployment/plan/runbook.ts';
+import type {Heading, Runbook} from '../../deployment/plan/runbook.ts';
 import type {Site} from '../../deployment/plan/site.ts';
 import type {ClusterStep, EachMember, MemberStep, Move, Precaution, Section} from '../../deployment/steps/steps.ts';
 import type {PlanLine} from '../../reports/upgrade/upgrade-page.ts';
 import {isSince, versionOf} from '../../server-core/release/release.ts';
 import {clusterCommands, comparison, listCheck, releaseCheck} from './plan/cluster-commands.ts';
 import {MachineLines, UNLOCK} from './plan/machine.ts';
-import {type Draft, heading, type Item, numbered} from './plan/numbered.ts';
+import {type Draft, heading, type Item, numbered, onEach, onOne} from './plan/numbered.ts';
 import {backupItems, restorePart, restorePlan} from './plan/restore-plan.ts';
 import {canRollBack, hasPointOfNoReturn, limitLines, rollbackChecks, rollbackPart} from './plan/rollback.ts';
 import {firstStep, NEW_URLS, type Needs, releaseOfTool, withSetUp} from './plan/set-up.ts';
@@ -114,7 +114,8 @@ function draftsOf(sections: readonly Section[], site: Site): Draft[] {
     }
     if (at === sections.length - 1) {
       const left = machine.changes();
-      if (left.length > 0) items.push(heading('For each member, when it is stopped the next time'), ...left);
+      if (left.length > 0)
+        items.push({where: 'For each member, when it is stopped the next time', due: {scope: 'later'}}, ...left);
       if (moves.length > 0) items.push(prose('You are done. What follows is only for going back.'));
     }
     return {title: titleOf(section), items};
@@ -122,6 +123,12 @@ function draftsOf(sections: readonly Section[], site: Site): Draft[] {
   const restores = moves.some(hasPointOfNoReturn) ? [restorePart(first, site, moves.some(replacesMachines))] : [];
   return [...parts, ...[...rollbacks, ...restores].map((draft) => ({...draft, isOptional: true}))];
 }
+
+/** A new machine has no notes, and another member id, so `next` could not follow a member that is replaced. */
+const turnHeading = ({members, isReplaced, release}: Context): Heading => ({
+  ...heading('For each member', members),
+  due: members === undefined && !isReplaced ? {scope: 'turn', release} : undefined,
+});
 
 function sectionItems(section: Section, context: Context): Item[] {
   const items: Item[] = [];
@@ -134,12 +141,12 @@ function sectionItems(section: Section, context: Context): Item[] {
   if (section.purpose === 'move') items.push(...section.precautions.flatMap((one) => precautionItems(one, context)));
   for (const [at, step] of section.steps.entries()) {
     if (step.kind === 'each-member') {
-      items.push(heading('For each member', context.members), ...turnItems(step, context));
+      items.push(turnHeading(context), ...turnItems(step, context));
       if (context.isReplaced) items.push(heading("On each member's machine, after the last one"), NEW_URLS);
     } else {
       const before = section.steps[at - 1];
-      if (before === undefined) items.push(heading('On one machine'));
-      if (before?.kind === 'each-member') items.push(heading('After the last member'));
+      if (before === undefined) items.push(onOne());
+      if (before?.kind === 'each-member') items.push(onOne('After the last member'));
       items.push(...(step.kind === 'check-members' ? [listCheck(section.purpose !== 'move')] : clusterCommands(step)));
     }
   }
@@ -194,7 +201,7 @@ const replacesMachines = ({steps}: Section): boolean =>
 
 const toolItems = (tool: string): Item[] => [
   prose(`Put etcdctl ${tool} from etcd's release archives on the PATH of each machine.`),
-  heading("On each member's machine"),
+  onEach(),
   releaseOfTool('etcdctl', tool),
 ];
 
@@ -308,7 +315,7 @@ function precautionItems(precaution: Precaution, {site, members}: Context): Item
         prose(
           `Not simulated, because it only reads: 3.6 rejects data of the v2 API. Use the etcdutl of ${precaution.tool}; older ones cannot do it.`,
         ),
-        heading("On each member's machine", members),
+        onEach(members),
         `etcdutl check v2store --data-dir "$dir"${site.wal === undefined ? '' : ' --wal-dir "$wal"'}`,
       ];
   }

@@ -5,6 +5,7 @@ import {digestText} from '../../base/digest.ts';
 import {withEachField} from '../../base/nested-fields.ts';
 import type {PlanLine} from '../../reports/upgrade/upgrade-page.ts';
 import {type Command, continued, word} from './lines.ts';
+import {type Due, routeOf} from './route.ts';
 import {PROBE_KEY} from './shell/checks.ts';
 import {type Functions, functionLines, readFunctions} from './shell/functions.ts';
 import {CONSENTS, type Variables} from './variables.ts';
@@ -26,6 +27,8 @@ export interface Heading {
   readonly where: string;
   /** The steps refuse all other members. */
   readonly members?: readonly string[] | undefined;
+  /** Undefined: `next` cannot take these steps. */
+  readonly due?: Due | undefined;
 }
 
 /** A machine takes all steps of a group before the next machine begins. */
@@ -59,6 +62,8 @@ export interface Runbook extends Contents {
   readonly id: string;
   /** The lines that define the functions. */
   readonly definitions: readonly string[];
+  /** What the script needs for its command `next`. Undefined: it has none. */
+  readonly next?: {readonly route: readonly string[]; readonly definitions: readonly string[]} | undefined;
 }
 
 export const COMMON_FUNCTIONS: Functions = readFunctions(
@@ -83,8 +88,11 @@ function textsWithId(field: unknown, id: string): unknown {
 /** It has only the functions and variables that its steps use. */
 export function runbookOf(contents: Contents, functions: Functions): Runbook {
   const commands = `begin ${commandsIn(stepsIn(contents.parts))} end`;
-  const definitions = functionLines({...COMMON_FUNCTIONS, ...functions}, commands);
-  const read = new Set([commands, ...definitions].join('\n').match(/(?<=\$\{?)\w+/g));
+  const all = {...COMMON_FUNCTIONS, ...functions};
+  const definitions = functionLines(all, commands);
+  const route = routeOf(contents.parts.filter(({isOptional}) => isOptional !== true).flatMap(groupsOf));
+  const next = route.length === 0 ? undefined : {route, definitions: functionLines(all, 'run_next', commands)};
+  const read = new Set([commands, ...definitions, ...(next?.definitions ?? [])].join('\n').match(/(?<=\$\{?)\w+/g));
   const used = (variables: Variables): Variables =>
     Object.fromEntries(Object.entries(variables).filter(([name]) => read.has(name) || name.startsWith('ETCDCTL_')));
   const id = digestText(JSON.stringify([contents, definitions])).slice(0, 6);
@@ -93,6 +101,7 @@ export function runbookOf(contents: Contents, functions: Functions): Runbook {
     ...contents,
     id,
     definitions,
+    next,
     parts,
     variables: used({...variables, plan: id, ...CONSENTS}),
     members: contents.members.map(({name, variables}) => ({name, variables: used(variables)})),

@@ -45,6 +45,7 @@ describe.runIf(process.platform === 'linux')('the script', () => {
   test.each([
     ['1', /STOP: name a step, and the member.*exit 2$/s],
     ['9 m1', /STOP: there is no step 9.*exit 2$/s],
+    ['next m1', /STOP: these steps have no command next.*exit 2$/s],
     ['1 m9', /STOP: the inputs show no member m9.*exit 2$/s],
     ['2 m2', /STOP: step 2 is only for m1 and.*exit 2$/s],
     ['1 m1 todo=', /STOP: todo is not a NAME=VALUE.*exit 2$/s],

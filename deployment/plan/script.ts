@@ -127,6 +127,14 @@ function argumentLines({variables, members, parts, hasPassword}: Runbook): strin
   ];
 }
 
+function nextLines({next}: Runbook): string[] {
+  if (next === undefined)
+    return defined('run_next', [
+      `stop 'these steps have no command next.' "For their numbers, run: bash $0" || return 2`,
+    ]);
+  return ['route=(', ...indented(next.route.map(word)), ')', ...next.definitions];
+}
+
 export function scriptOf(runbook: Runbook): Script {
   const {command, id, introduction, variables, definitions} = runbook;
   const name = `etcdsim-${command}-${id}.sh`;
@@ -150,9 +158,10 @@ export function scriptOf(runbook: Runbook): Script {
     '',
     '# The command line.',
     ...argumentLines(runbook),
+    ...nextLines(runbook),
     ...defined('choose_step', stepChoice(placed)),
     ...Object.values(readFunctions(['driver.sh'])).flatMap((definition) => definition.split('\n')),
     'main "$@"',
   ];
-  return {name, lines, preparation: introduction};
+  return {name, lines, preparation: introduction, hasNext: runbook.next !== undefined};
 }

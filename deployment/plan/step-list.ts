@@ -52,13 +52,16 @@ export const wholeList = ({parts}: Runbook): string[] =>
   ]);
 
 /** `file`: the name of the script. */
-export function usageLines({members}: Runbook, file: string): string[] {
+export function usageLines({members, next}: Runbook, file: string): string[] {
   const name = word(members[0]?.name ?? 'MEMBER');
-  const rows = [
+  const rows: readonly (readonly [string, string])[] = [
     ['', 'lists the steps, with all that you must know'],
     [`show 1 ${name}`, 'shows a step, and does nothing'],
     [`1 ${name}`, 'runs it for the member on this machine'],
-  ] as const;
+    ...(next === undefined
+      ? []
+      : [[`next ${name}`, 'runs all that is due there, and names the next machine'] as const]),
+  ];
   const width = Math.max(...rows.map(([words]) => words.length));
   return rows.map(([words, effect]) => `  bash ${file} ${words.padEnd(width)}   # ${effect}`);
 }

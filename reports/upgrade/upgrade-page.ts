@@ -20,6 +20,8 @@ export interface Script {
   readonly lines: readonly string[];
   /** Paragraphs that its first step prints, which is too late for those who approve the change. */
   readonly preparation: readonly string[];
+  /** It has the command `next`. */
+  readonly hasNext: boolean;
 }
 
 const MARGINS: Readonly<Record<PlanLine['kind'], string>> = {prose: '', shell: '', 'by-hand': '# ', diff: '#   '};

@@ -7,7 +7,18 @@ import {fileTool} from '../../../deployment/plan/shell/restore.ts';
 export const BACKUP = 'backup-$plan.db';
 export const BACKUP_MEMBERS = 'backup-$plan.members';
 
-const FILES = ['member', 'cluster', 'leader', 'comparison', 'versions', 'replacing', 'v2-keys', 'lock', 'backup'];
+const FILES = [
+  'member',
+  'cluster',
+  'leader',
+  'comparison',
+  'versions',
+  'replacing',
+  'v2-keys',
+  'lock',
+  'backup',
+  'next',
+];
 
 /** `release`: that of the tool which restores the backup. */
 export const upgradeFunctions = (release: string): Functions =>

@@ -25,6 +25,14 @@ export const heading = (where: string, members?: readonly string[]): Heading => 
   members,
 });
 
+export const onOne = (where = 'On one machine'): Heading => ({where, due: {scope: 'one'}});
+
+/** `members`: half-way through a change, those that are left. `next` knows nothing about the others. */
+export const onEach = (members?: readonly string[]): Heading => ({
+  ...heading("On each member's machine", members),
+  due: members === undefined ? {scope: 'each'} : undefined,
+});
+
 /** What the list of steps says about a step with such a command. */
 const ACTIONS: readonly (readonly [RegExp, string])[] = [
   [/have_same_data/, 'compare the members'],

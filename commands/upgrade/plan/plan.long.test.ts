@@ -15,6 +15,7 @@ import {
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
+import {Random} from '../../../base/random.ts';
 import {findCurrentBinaries, findRealBinaries} from '../../../base/testing/outside.ts';
 import {reservePorts} from '../../../cluster/real/free-ports.ts';
 import {flagsOfConfigs} from '../../../deployment/config/on-route.ts';
@@ -330,4 +331,138 @@ describe.runIf(HAS_BINARIES).concurrent('three static pods on their way to 3.6',
     await expect(operator.run(other, '5.3 discard_writes=yes')).rejects.toThrow('a member still runs at');
     expect(readdirSync(join(other.home, 'data'))).toEqual(['member']);
   });
+});
+
+describe.runIf(HAS_BINARIES)('the command next', () => {
+  const ROUTE = [{release: '3.4.23'}, {release: '3.5.16'}];
+  const hasOldImage = ({home}) => readFileSync(join(home, 'etcd.yaml'), 'utf8').includes('3.4.23');
+
+  /** As an operator at a terminal, who edits the manifest when the step asks for that. */
+  function next(operator, machine, words = '') {
+    const edit = `sed -i 's/etcd:3.4.23/etcd:3.5.16/' etcd.yaml`;
+    return operator.attempt(machine, `next${words}`, {before: `is_confirmed() { ${edit}; }`});
+  }
+
+  /** Returns the number of commands. */
+  async function followNext(operator, machines, first) {
+    for (let [machine, count] = [first, 1]; count <= 12; count++) {
+      const {code, output} = await next(operator, machine);
+      expect(code, output).toBe(0);
+      if (output.includes('All steps are done, on all machines.')) return count;
+      const [, name] = /^Next, on the machine of (\w+): bash steps.sh next \1$/m.exec(output);
+      machine = machines.find((one) => one.name === name);
+    }
+    throw new Error('next does not end');
+  }
+
+  test.concurrent('upgrades three members in eight commands, and waits for the checks of all machines', async ({
+    onTestFinished,
+  }) => {
+    const {operator, machines, close} = await clusterFor(ROUTE, {size: 3});
+    onTestFinished(close);
+    const [first] = machines;
+    expect(await followNext(operator, machines, first)).toBeLessThanOrEqual(8);
+    for (const {starts} of machines) expect(starts.map((start) => start.split(' ')[0])).toEqual(['3.4.23', '3.5.16']);
+    expect(machines.filter(({home}) => existsSync(join(home, `backup-${operator.id}.db`)))).toHaveLength(1);
+    for (const machine of machines) expect((await next(operator, machine)).output).toContain('All steps are done');
+    const keys = await operator.call(first, 'etcdctl get --prefix --keys-only etcdsim');
+    expect(keys.match(/^etcdsim-.*/gm)).toEqual([`etcdsim-upgrade-${operator.id}/all`]);
+  }, 600_000);
+
+  test.concurrent('asks for work by hand, also after by_hand=done, and stops after a rollback', async ({
+    onTestFinished,
+  }) => {
+    const {operator, machines, close} = await clusterFor(ROUTE, {size: 3});
+    onTestFinished(close);
+    const [first, second, third] = machines;
+    // The others are not checked yet, however often it is asked.
+    for (const _ of [1, 2])
+      expect(await operator.run(first, 'next order=any')).toMatch(/^Next, on the machine of cp[23]/m);
+    for (const machine of [second, third, second]) await operator.run(machine, 'next');
+    expect(machines.filter(isParked)).toEqual([]);
+    await expect(operator.run(first, 'next order=any')).rejects.toThrow('STOP: this step needs the work above');
+    expect([machines.filter(isParked), hasOldImage(first)]).toEqual([[first], true]);
+    // The comparison cannot end while the member is down, and must not keep it down.
+    await expect(operator.run(first, '2.1', {before: 'within() { false; }'})).rejects.toThrow('step 2.1 has not ended');
+    operator.edit(first, '3.2');
+    expect(await operator.run(first, 'next')).toContain('Step 3.2 is done on cp1.');
+    await operator.run(first, '3.1');
+    expect((await next(operator, first)).output).toContain('Step 3.2 is done on cp1.');
+
+    await operator.run(first, '4.1');
+    operator.edit(first, '4.2');
+    await operator.run(first, '4.2');
+    await expect(operator.run(first, 'next')).rejects.toThrow('STOP: step 4.1, which goes back, was begun on cp1.');
+    await expect(operator.run(second, 'next')).rejects.toThrow(/STOP: \S+ has done step 3.2, but runs "3.4.23"/);
+    expect(machines.filter(isParked)).toEqual([]);
+  }, 600_000);
+
+  test.concurrent('shows what is due, and takes a lone member through turns that change only flags', async ({
+    onTestFinished,
+  }) => {
+    const {operator, machines, close} = await clusterFor([{...ROUTE[0], snapshot: true, urls: true}, ROUTE[1]]);
+    onTestFinished(close);
+    const [machine] = machines;
+    const shown = await operator.show(machine, 'next');
+    expect(shown).toMatch(/Step 1: .*save_backup.*stop_member.*has_cluster_version 3\.5.*Those are the last steps/s);
+    expect(readdirSync(machine.home).filter((name) => /^(etcdsim|backup)-/.test(name))).toEqual([]);
+    for (const _ of ['flags', 'release']) {
+      const {output} = await operator.attempt(machine, 'next');
+      operator.edit(machine, /needs the work above.*STOP: step (\S+) has not ended/s.exec(output)[1]);
+    }
+    expect(await operator.run(machine, 'next')).toContain('All steps are done');
+    expect(machine.starts).toEqual([
+      '3.4.23 --snapshot-count=10000',
+      '3.4.23 --snapshot-count=10',
+      '3.5.16 --snapshot-count=10000',
+    ]);
+  }, 600_000);
+
+  test.concurrent.for(['first', 'second'])(
+    'finishes after an operator who takes steps at random (the %s draw)',
+    {timeout: 900_000},
+    async (stream, {onTestFinished}) => {
+      const {operator, machines, close} = await clusterFor(ROUTE, {size: 3});
+      onTestFinished(close);
+      const random = Random.fromSeed(process.env['ETCDSIM_TEST_SEED'] ?? 1).stream(stream);
+      const pick = (all) => random.pick(all);
+      const act = (machine) => {
+        const step = pick([
+          'next',
+          'next',
+          'next order=any',
+          '2.1',
+          '2.2',
+          '3.1 order=any',
+          '3.1 order=any',
+          '3.2',
+          '3.3',
+        ]);
+        const last = pick(['save_backup', 'stop_member', 'start_changed', 'put_report', 'true', 'true', 'true']);
+        const interruption = `eval "real_$(declare -f ${last})"; ${last}() { real_${last} "$@"; exit 130; }`;
+        const before = [
+          // A step that waits for a member which nobody starts gives up soon.
+          'export ETCDCTL_DIAL_TIMEOUT=2s ETCDCTL_COMMAND_TIMEOUT=2s',
+          'sleep() { command sleep 1; SECONDS=$((SECONDS + 150)); }',
+          `is_confirmed() { [ ! -e etcd.yaml ] || sed -i 's/etcd:3.4.23/etcd:3.5.16/' etcd.yaml; }`,
+          last === 'true' ? '' : interruption,
+        ];
+        return operator.attempt(machine, step, {before: before.join('\n')});
+      };
+      for (const machine of machines) await operator.run(machine, '1');
+      const ACTION_COUNT = 8;
+      for (let count = 0; count < ACTION_COUNT; count++) {
+        await Promise.all([...new Set([pick(machines), pick(machines)])].map(act));
+        expect(machines.filter(isParked).length).toBeLessThanOrEqual(1);
+        const running = machines.find((machine) => !isParked(machine));
+        await operator.call(running, `within 'a write' etcdctl put written/${count} value`);
+      }
+      // A step that was interrupted can hold the lock, which its own machine takes over at once.
+      for (const machine of machines.filter(isParked)) await next(operator, machine);
+      await followNext(operator, machines, pick(machines));
+      for (const {starts} of machines) expect(starts.at(-1)).toMatch(/^3\.5\.16/);
+      const keys = await operator.call(machines[0], 'etcdctl get --prefix --keys-only written/');
+      expect(keys.match(/^written\//gm)).toHaveLength(ACTION_COUNT);
+    },
+  );
 });

@@ -11,7 +11,7 @@ import type {PlanLine} from '../../../reports/upgrade/upgrade-page.ts';
 import {ALL_HEALTHY, clusterCommands, listCheck, releaseCheck} from './cluster-commands.ts';
 import {BACKUP, BACKUP_MEMBERS} from './functions.ts';
 import {MachineLines, putBackOf} from './machine.ts';
-import {type Draft, heading, type Item, itemsOf} from './numbered.ts';
+import {type Draft, heading, type Item, itemsOf, onEach, onOne} from './numbered.ts';
 import {NEW_URLS, releaseOfTool, WAL_MIB} from './set-up.ts';
 
 export const GOING_BACK = 'On a machine where a step has failed, set failed=leave.';
@@ -19,9 +19,9 @@ export const GOING_BACK = 'On a machine where a step has failed, set failed=leav
 export function backupItems(release: string, site: Site): Item[] {
   return [
     prose('Not simulated, because it only reads: the backup. Keep a copy on another machine.'),
-    heading('On one machine'),
+    onOne(),
     'save_backup',
-    heading("On each member's machine"),
+    onEach(),
     "within 'its state' note_state",
     ...itemsOf(linesOf(site.manager).backUp?.(`${release}.backup`) ?? []),
   ];

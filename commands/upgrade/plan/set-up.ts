@@ -20,7 +20,7 @@ import {minorOf} from '../../../server-core/release/release.ts';
 import {newestOf} from '../../../server-core/release/released.ts';
 import {BACKUP, upgradeFunctions} from './functions.ts';
 import type {Draft} from './numbered.ts';
-import {heading} from './numbered.ts';
+import {onEach} from './numbered.ts';
 
 /** What the steps need on each machine. */
 export interface Needs {
@@ -142,7 +142,7 @@ export function firstStep(site: Site, needs: Needs): Draft {
     ...linesOf(manager).tools,
   ];
   const items = [
-    heading("On each member's machine"),
+    onEach(),
     'fits_variables',
     `has_tools ${tools.join(' ')} ${SHELL_TOOLS}`,
     changesTool ? 'etcdctl version' : releaseOfTool('etcdctl', tool),

@@ -1,5 +1,5 @@
 # deployment/plan/shell/driver.sh: how the script reads its arguments, and runs a step. script.ts defines `choose_member`,
-# `choose_step` and `meaning_of`, and sets `settable`, `consents` and `default_user`.
+# `choose_step`, `meaning_of` and `run_next`, and sets `settable`, `consents` and `default_user`.
 #
 # The script prints its own comments: `#:` is the list of steps, `#<` and `#>` come before and after a step, and the other
 # comments of a step are done by hand.
@@ -65,6 +65,6 @@ main() {
   name=$2 by_hand=''
   [[ $name && $name != *=* ]] ||
     stop 'name a step, and the member on this machine.' "Run: bash $0 [show] STEP MEMBER [NAME=VALUE...]" || return 2
-  choose_member && recall_values && choose_step "$1" && take_values "${@:3}" || return 2
-  "$action" "${@:3}"
+  choose_member && recall_values && { [ "$1" = next ] || choose_step "$1"; } && take_values "${@:3}" || return 2
+  if [ "$1" = next ]; then run_next "${@:3}"; else "$action" "${@:3}"; fi
 }

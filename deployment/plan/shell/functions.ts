@@ -40,13 +40,21 @@ function definitionOf(name: string, body: string): string {
 export const functionsOf = (bodies: Readonly<Record<string, string>>): Functions =>
   Object.fromEntries(Object.entries(bodies).map(([name, body]) => [name, definitionOf(name, body)]));
 
-/** Defines the functions that `text` calls, and those that they call, in the order of `all`. */
-export function functionLines(all: Functions, text: string): string[] {
+/** The functions that `text` calls, and those that they call. */
+function calledBy(all: Functions, text: string): Set<string> {
   const used = new Set<string>();
   const add = (caller: string): void => {
     for (const name of caller.split(/[\s;()|&]+/))
       if (Object.hasOwn(all, name) && !used.has(name) && used.add(name)) add(all[name] ?? '');
   };
   add(text);
-  return Object.entries(all).flatMap(([name, definition]) => (used.has(name) ? definition.split('\n') : []));
+  return used;
+}
+
+/** Defines the functions that `text` needs, in the order of `all`. Those that `earlier` needs are defined already. */
+export function functionLines(all: Functions, text: string, earlier = ''): string[] {
+  const [used, defined] = [calledBy(all, text), calledBy(all, earlier)];
+  return Object.entries(all).flatMap(([name, definition]) =>
+    used.has(name) && !defined.has(name) ? definition.split('\n') : [],
+  );
 }

@@ -8,7 +8,7 @@ export const stepsOf = (steps: readonly PlanPart[] | string, script: Script | un
     ? h('div', {}, ...steps.split('\n').map((text) => h('p', {}, text)))
     : h('div', {}, script !== undefined && offerOf(script), h('ol', {class: 'steps'}, ...steps.map(partOf)));
 
-function offerOf({name, lines, preparation}: Script): HTMLElement {
+function offerOf({name, lines, preparation, hasNext}: Script): HTMLElement {
   const href = URL.createObjectURL(new Blob([`${lines.join('\n')}\n`], {type: 'application/x-sh'}));
   const use = (words: string, effect: string): HTMLElement =>
     h('li', {}, h('code', {}, `bash ${name}${words}`), effect);
@@ -25,6 +25,7 @@ function offerOf({name, lines, preparation}: Script): HTMLElement {
       use('', ' lists the steps.'),
       use(' show 1 MEMBER', ' shows a step, and does nothing.'),
       use(' 1 MEMBER', ' runs it for the member on this machine.'),
+      hasNext && use(' next MEMBER', ' runs all that is due on this machine, and names the next one.'),
     ),
   );
 }

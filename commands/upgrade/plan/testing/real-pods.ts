@@ -195,6 +195,10 @@ export class PodOperator {
     return output;
   }
 
+  show(machine: Machine, step: string): Promise<string> {
+    return this.run(machine, step, {before: 'set -- show "$@"'});
+  }
+
   /** Commands of the test, after step 1. */
   call(machine: Machine, commands: string): Promise<string> {
     return this.run(machine, '1', {after: commands});
