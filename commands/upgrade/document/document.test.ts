@@ -251,6 +251,6 @@ test('the question for the own data keeps the route, and names the directory of 
   const configs = configsOf([fileOf('set.yaml', JSON.stringify(set))]);
   const answer = await answerOf(['3.5.33', '3.6.14', '3.7.1'], {configs, safety: 'undecided'});
   const text = textOf(answer).replaceAll('\n', ' ');
-  expect(text).toMatch(/copy \/claim\/etcd of .* --from 3.5.33 --via 3.6.14 --to 3.7.1 --config set.yaml --data-dir/);
+  expect(text).toMatch(/--from 3.5.33 --via 3.6.14 --to 3.7.1 --config set.yaml --data-dir COPY.* \/claim\/etcd of /);
   expect(text).not.toContain('add --config');
 });
