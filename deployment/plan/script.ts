@@ -148,6 +148,7 @@ export function scriptOf(runbook: Runbook): Script {
   const lines = [
     '#!/usr/bin/env bash',
     ...guide.map((line) => `#: ${line}`.trimEnd()),
+    '# shellcheck disable=SC2119,SC2120 # Some functions have arguments that only other scripts pass.',
     cleanStart(runbook.isTlsUnknown === true),
     '',
     ...defined('choose_member', [...assigned(variables), ...memberChoice(runbook)]),

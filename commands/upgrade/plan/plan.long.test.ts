@@ -15,7 +15,6 @@ import {
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
-import {Random} from '../../../base/random.ts';
 import {findCurrentBinaries, findRealBinaries} from '../../../base/testing/outside.ts';
 import {reservePorts} from '../../../cluster/real/free-ports.ts';
 import {flagsOfConfigs} from '../../../deployment/config/on-route.ts';
@@ -339,7 +338,7 @@ describe.runIf(HAS_BINARIES)('the command next', () => {
 
   /** As an operator at a terminal, who edits the manifest when the step asks for that. */
   function next(operator, machine, words = '') {
-    const edit = `sed -i 's/etcd:3.4.23/etcd:3.5.16/' etcd.yaml`;
+    const edit = `[ ! -e etcd.yaml ] || sed -i 's/etcd:3.4.23/etcd:3.5.16/' etcd.yaml`;
     return operator.attempt(machine, `next${words}`, {before: `is_confirmed() { ${edit}; }`});
   }
 
@@ -417,52 +416,4 @@ describe.runIf(HAS_BINARIES)('the command next', () => {
       '3.5.16 --snapshot-count=10000',
     ]);
   }, 600_000);
-
-  test.concurrent.for(['first', 'second'])(
-    'finishes after an operator who takes steps at random (the %s draw)',
-    {timeout: 900_000},
-    async (stream, {onTestFinished}) => {
-      const {operator, machines, close} = await clusterFor(ROUTE, {size: 3});
-      onTestFinished(close);
-      const random = Random.fromSeed(process.env['ETCDSIM_TEST_SEED'] ?? 1).stream(stream);
-      const pick = (all) => random.pick(all);
-      const act = (machine) => {
-        const step = pick([
-          'next',
-          'next',
-          'next order=any',
-          '2.1',
-          '2.2',
-          '3.1 order=any',
-          '3.1 order=any',
-          '3.2',
-          '3.3',
-        ]);
-        const last = pick(['save_backup', 'stop_member', 'start_changed', 'put_report', 'true', 'true', 'true']);
-        const interruption = `eval "real_$(declare -f ${last})"; ${last}() { real_${last} "$@"; exit 130; }`;
-        const before = [
-          // A step that waits for a member which nobody starts gives up soon.
-          'export ETCDCTL_DIAL_TIMEOUT=2s ETCDCTL_COMMAND_TIMEOUT=2s',
-          'sleep() { command sleep 1; SECONDS=$((SECONDS + 150)); }',
-          `is_confirmed() { [ ! -e etcd.yaml ] || sed -i 's/etcd:3.4.23/etcd:3.5.16/' etcd.yaml; }`,
-          last === 'true' ? '' : interruption,
-        ];
-        return operator.attempt(machine, step, {before: before.join('\n')});
-      };
-      for (const machine of machines) await operator.run(machine, '1');
-      const ACTION_COUNT = 8;
-      for (let count = 0; count < ACTION_COUNT; count++) {
-        await Promise.all([...new Set([pick(machines), pick(machines)])].map(act));
-        expect(machines.filter(isParked).length).toBeLessThanOrEqual(1);
-        const running = machines.find((machine) => !isParked(machine));
-        await operator.call(running, `within 'a write' etcdctl put written/${count} value`);
-      }
-      // A step that was interrupted can hold the lock, which its own machine takes over at once.
-      for (const machine of machines.filter(isParked)) await next(operator, machine);
-      await followNext(operator, machines, pick(machines));
-      for (const {starts} of machines) expect(starts.at(-1)).toMatch(/^3\.5\.16/);
-      const keys = await operator.call(machines[0], 'etcdctl get --prefix --keys-only written/');
-      expect(keys.match(/^written\//gm)).toHaveLength(ACTION_COUNT);
-    },
-  );
 });

@@ -52,7 +52,8 @@ fits_reports() {   # STEP RELEASES. A member that is down keeps the next turn wa
   local url id found
   for url in ${all//,/ }; do
     [ "$(port_state "$url")" = open ] || continue
-    id=$(on_url "$url" field MemberID) && found=$(on_url "$url" field Version) || continue
+    id=$(on_url "$url" field MemberID) || continue
+    found=$(on_url "$url" field Version) || continue
     ! has_reported "$(printf %x "$id")" "$1" || [[ " $2 " = *" ${found//\"/} "* ]] ||
       stop "$url has done step $1, but runs $found." 'After a rollback, take the steps by their numbers.' || return
   done
@@ -73,7 +74,7 @@ take_steps() {   # STEP...
     ! is_done_here "$one" || continue
     (
       choose_step "$one" && take_values "${given[@]}" || exit
-      is_noted "$one" begun || by_hand=''   # Work by hand is confirmed only after a step has shown it.
+      is_noted "$one" begun || take_values by_hand=   # Work by hand is confirmed only after a step has shown it.
       "$action"
     ) || return
     [ "$action" = run_step ] || shown+=("$one")
@@ -91,7 +92,8 @@ end_own_turn() {
     IFS=: read -r scope steps _ <<<"$group"; read -ra list <<<"$steps"
     [ "$scope" = turn ] || continue
     if is_done_here "${list[-1]}"; then
-      is_stopped_again "${list[0]}" "${list[-1]}" && note_step "${list[-1]}" left || continue
+      is_stopped_again "${list[0]}" "${list[-1]}" || continue
+      note_step "${list[-1]}" left || return
     fi
     is_done_here "${list[0]}" || { has_begun_here "${list[0]}" && ! is_running; } || return 0
     take_steps "${list[@]}"; return
@@ -122,7 +124,8 @@ finish() {
 }
 
 run_next() {   # NAME=VALUE...
-  local group scope steps releases others; local -a list shown=() given=("$@"); export ETCDCTL_ENDPOINTS=$client
+  local group scope steps releases others member; local -a list shown=() given=("$@")
+  export ETCDCTL_ENDPOINTS=$client
   { [ "$action" = show_step ] || remember_values "$@"; } && has_values && log_in && is_on_route || return
   take_steps 1 && end_own_turn && ask_cluster || return
   for group in "${route[@]}"; do
@@ -131,7 +134,9 @@ run_next() {   # NAME=VALUE...
     [ "$scope" != turn ] || fits_reports "${list[-1]}" "$releases" || return
     ! is_due "$scope" "${list[@]}" || { take_steps "${list[@]}" && ask_cluster; } || return
     [[ $scope = @(each|turn) ]] && others=$(lacking "${list[-1]}") && [ "$others" ] || continue
-    printf 'Next, on the machine of %s: bash %q next %q\n' "${others%%$'\n'*}" "${0##*/}" "${others%%$'\n'*}"
+    # The leader has its checks first, so the machine that ends them can take its turn at once.
+    if [ "$scope" = each ]; then member=${others##*$'\n'}; else member=${others%%$'\n'*}; fi
+    printf 'Next, on the machine of %s: bash %q next %q\n' "$member" "${0##*/}" "$member"
     return
   done
   finish
