@@ -5,7 +5,6 @@ import {listed} from '../../reports/format.ts';
 import {type Script, wrappedLine} from '../../reports/upgrade/upgrade-page.ts';
 import {word} from './lines.ts';
 import {chainLines, fitsAnyMember, type Group, type Runbook, type Step, stepsIn} from './runbook.ts';
-import {cleanStart} from './shell/driver.ts';
 import {readFunctions} from './shell/functions.ts';
 import {paragraphLines, usageLines, wholeList} from './step-list.ts';
 import {assignmentLines, CONSENTS, isPlaceholder, MEANINGS, type Variables} from './variables.ts';
@@ -135,6 +134,17 @@ function nextLines({next}: Runbook): string[] {
   return ['route=(', ...indented(next.route.map(word)), ')', ...next.definitions];
 }
 
+const linesOfFile = (file: string): string[] =>
+  Object.values(readFunctions([file])).flatMap((definition) => definition.split('\n'));
+
+/** If no input shows the files for TLS, the operator may export them. */
+const cleanStartLines = ({isTlsUnknown}: Runbook): string[] => [
+  '# With -p, bash ignores BASH_ENV, SHELLOPTS, BASHOPTS, CDPATH and exported functions.',
+  `case $- in *p*) ;; *) exec "\${BASH:-bash}" -p "$0" "$@" ;; esac`,
+  ...linesOfFile('clean-start.sh'),
+  isTlsUnknown === true ? 'clean_start ETCDCTL_CACERT ETCDCTL_CERT ETCDCTL_KEY' : 'clean_start',
+];
+
 export function scriptOf(runbook: Runbook): Script {
   const {command, id, introduction, variables, definitions} = runbook;
   const name = `etcdsim-${command}-${id}.sh`;
@@ -149,7 +159,7 @@ export function scriptOf(runbook: Runbook): Script {
     '#!/usr/bin/env bash',
     ...guide.map((line) => `#: ${line}`.trimEnd()),
     '# shellcheck disable=SC2119,SC2120 # Some functions have arguments that only other scripts pass.',
-    cleanStart(runbook.isTlsUnknown === true),
+    ...cleanStartLines(runbook),
     '',
     ...defined('choose_member', [...assigned(variables), ...memberChoice(runbook)]),
     ...placed.flatMap(stepFunction),
@@ -161,7 +171,7 @@ export function scriptOf(runbook: Runbook): Script {
     ...argumentLines(runbook),
     ...nextLines(runbook),
     ...defined('choose_step', stepChoice(placed)),
-    ...Object.values(readFunctions(['driver.sh'])).flatMap((definition) => definition.split('\n')),
+    ...linesOfFile('driver.sh'),
     'main "$@"',
   ];
   return {name, lines, preparation: introduction, hasNext: runbook.next !== undefined};

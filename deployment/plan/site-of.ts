@@ -98,7 +98,6 @@ function managerOf(flags: UserFlags, configs: readonly MemberConfig[]): Manager 
     return {
       kind: 'systemd',
       unit,
-      reloads: true,
       tagVariable,
       engine: runner?.kind === 'container' ? runner.engine : undefined,
     };

@@ -9,7 +9,6 @@ export type Manager =
   | {
       readonly kind: 'systemd';
       readonly unit: string;
-      readonly reloads: boolean;
       readonly engine?: string | undefined;
       readonly tagVariable?: string | undefined;
     }
@@ -52,4 +51,4 @@ export interface Site {
   readonly restartProblems?: readonly Pick<RestartProblem, 'advice'>[] | undefined;
 }
 
-export const UNKNOWN_SITE: Site = {manager: {kind: 'systemd', unit: 'etcd', reloads: false}, members: [], configs: []};
+export const UNKNOWN_SITE: Site = {manager: {kind: 'systemd', unit: 'etcd'}, members: [], configs: []};

@@ -6,7 +6,7 @@ import {ERR_COMPACTED} from '../../../server-core/rpctypes/errors.ts';
 
 export const GIVEN = 'given.db';
 
-const FILES = ['cluster', 'members', 'files', 'v2-keys', 'put-back'];
+const FILES = ['cluster', 'members', 'files', 'v2-keys', 'put-back', 'settings'];
 
 export const RECOVERY_FUNCTIONS: Functions = readFunctions(
   FILES.map((name) => `recover/${name}.sh`),

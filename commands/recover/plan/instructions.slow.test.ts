@@ -186,7 +186,7 @@ describe.runIf(process.platform === 'linux')('a restore', () => {
 });
 
 test.each([
-  {kind: 'systemd', unit: 'etcd', reloads: true},
+  {kind: 'systemd', unit: 'etcd'},
   {kind: 'static-pod', manifest: '/etc/kubernetes/manifests/etcd.yaml'},
   {kind: 'compose', file: '/opt/etcd/docker-compose.yaml', services: ['etcd']},
   {kind: 'container', engine: 'docker', name: 'etcd'},

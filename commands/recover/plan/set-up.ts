@@ -16,7 +16,6 @@ import {aloneOn} from './first-step.ts';
 import {RECOVERY_FUNCTIONS} from './functions.ts';
 import {configOf, type Plan} from './plan.ts';
 import {SAVED_KEYS_FILE} from './put-back.ts';
-import {settingsFunctions} from './settings-checks.ts';
 
 const idOf = ({input, foreign, listed: member}: Machine): string =>
   (input ?? foreign)?.log?.memberId ?? member?.id ?? '';
@@ -76,7 +75,6 @@ export const functionsFor = (manager: Manager, count: number, stopsAll: boolean,
   ...managerFunctions(manager, count, stopsAll),
   ...restoreFunctions(release),
   ...RECOVERY_FUNCTIONS,
-  ...settingsFunctions(manager),
 });
 
 export function withSetUp(plan: Plan, parts: readonly Part[]): Runbook {

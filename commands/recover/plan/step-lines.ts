@@ -10,6 +10,7 @@ import type {Command} from '../../../deployment/plan/lines.ts';
 import {word} from '../../../deployment/plan/lines.ts';
 import {linesOf} from '../../../deployment/plan/manager.ts';
 import {writtenIn} from '../../../deployment/plan/setting-words.ts';
+import {showsSettings} from '../../../deployment/plan/shell/manager-functions.ts';
 import {fileTool, restoreCommand} from '../../../deployment/plan/shell/restore.ts';
 import {listed} from '../../../reports/format.ts';
 import {minorOf} from '../../../server-core/release/release.ts';
@@ -18,7 +19,6 @@ import {givenDatabase} from '../trial.ts';
 import {aloneOn, checksOn, comparisonOn} from './first-step.ts';
 import {GIVEN} from './functions.ts';
 import {configOf, type Plan} from './plan.ts';
-import {showsSettings} from './settings-checks.ts';
 
 interface Work {
   readonly byHand?: readonly string[];

@@ -5,9 +5,9 @@ import {diffOf} from '../../../deployment/config/diff.ts';
 import type {MemberConfig} from '../../../deployment/config/member-config.ts';
 import {byHand, diffLine} from '../../../deployment/plan/lines.ts';
 import type {ManagerLines} from '../../../deployment/plan/manager.ts';
-import {linesOf, onDeleteWords} from '../../../deployment/plan/manager.ts';
+import {linesOf} from '../../../deployment/plan/manager.ts';
 import {changeIn, writtenIn} from '../../../deployment/plan/setting-words.ts';
-import type {Manager, Site} from '../../../deployment/plan/site.ts';
+import type {Site} from '../../../deployment/plan/site.ts';
 import type {UserFlags} from '../../../deployment/steps/flags.ts';
 import type {AddedFlag, MemberStep} from '../../../deployment/steps/steps.ts';
 import type {PlanLine} from '../../../reports/upgrade/upgrade-page.ts';
@@ -32,7 +32,7 @@ export const putBackOf = ({manager, halfWay}: Site): ManagerLines['putBack'] =>
 export class MachineLines {
   private readonly manager: ManagerLines;
   /** A pod of a StatefulSet does not stay stopped. It is deleted after the change, and then starts with it. */
-  private readonly statefulSet: Extract<Manager, {kind: 'stateful-set'}> | undefined;
+  private readonly isStatefulSet: boolean;
   private readonly putBack: ManagerLines['putBack'];
   private release: string;
   /** By name. */
@@ -48,7 +48,7 @@ export class MachineLines {
   constructor(site: Site, release: string) {
     this.manager = linesOf(site.manager);
     this.putBack = putBackOf(site);
-    this.statefulSet = site.manager.kind === 'stateful-set' ? site.manager : undefined;
+    this.isStatefulSet = site.manager.kind === 'stateful-set';
     this.release = release;
     this.configuredFor = release;
     this.configs = site.configs.map((config) => ({own: config, inUse: config}));
@@ -56,23 +56,21 @@ export class MachineLines {
 
   /** `guard`: the command that succeeds once the cluster can do without this member. */
   stop(guard = MAY_RESTART): Item[] {
-    return this.statefulSet === undefined ? [guard, 'stop_member', UNLOCK] : [onDeleteWords(this.statefulSet)];
+    return this.isStatefulSet ? ['set_on_delete'] : [guard, 'stop_member', UNLOCK];
   }
 
   /** Of a member that was removed. A StatefulSet would stop all. */
   stopForGood(): Item[] {
-    return this.statefulSet === undefined ? ['stop_member'] : [];
+    return this.isStatefulSet ? [] : ['stop_member'];
   }
 
   start(): Item[] {
     const changes = this.changes();
-    return [...changes, ...(changes.length > 0 || this.statefulSet ? this.startChanged() : ['start_member'])];
+    return [...changes, ...(changes.length > 0 || this.isStatefulSet ? this.startChanged() : ['start_member'])];
   }
 
   startChanged(guard = MAY_RESTART): Item[] {
-    const lines = this.manager.start(true);
-    if (this.statefulSet !== undefined) return [guard, ...itemsOf(lines), UNLOCK];
-    return lines.every(({kind}) => kind === 'shell') ? ['start_changed'] : lines;
+    return this.isStatefulSet ? [guard, 'delete_pod', UNLOCK] : [this.manager.startByHand ?? 'start_changed'];
   }
 
   restart(): Item[] {
@@ -94,7 +92,13 @@ export class MachineLines {
   returnTo(release: string, changes: readonly PlanLine[], checks: readonly Item[]): Item[] {
     const back = itemsOf(this.putBack?.(release) ?? [byHand(this.manager.replace(release)), ...changes]);
     const guard = 'may_roll_back';
-    return [...checks, ...this.stop(guard), ...back, ...(this.statefulSet ? checks : []), ...this.startChanged(guard)];
+    return [
+      ...checks,
+      ...this.stop(guard),
+      ...back,
+      ...(this.isStatefulSet ? checks : []),
+      ...this.startChanged(guard),
+    ];
   }
 
   /** The new machine has the release from its beginning. */

@@ -140,8 +140,7 @@ ${indented(fields, 8)}
   test('the server accepts each command', () => {
     writeFileSync(join(folder, 'backup.members'), 'a\nb\nc\n');
     const {setUp, steps} = planFor(plain);
-    const patch = steps.join('\n').match(/kubectl -n shop patch .*?'\{.*?'/s)[0];
-    const deletion = steps.find((line) => line.includes('delete pod')).replace(/ &&$/, '');
+    expect(steps.join('\n')).toMatch(/set_on_delete.*delete_pod/s);
     const output = bash(
       [
         `kubectl() { if [ "$3" = get ]; then ${kubectl} "$@"; else ${kubectl} "$@" --dry-run=server; fi; }`,
@@ -150,7 +149,7 @@ ${indented(fields, 8)}
         ...setUp,
         'backup=backup.db',
         'member_log() { :; }',
-        ...['knows_member', patch, deletion, 'stop_member', 'start_member'],
+        ...['knows_member', 'set_on_delete', 'delete_pod', 'stop_member', 'start_member'],
       ],
       plain,
     );

@@ -72,7 +72,7 @@ test('systemd reads a changed unit before the start', () => {
     '[Service]\nExecStart=/usr/bin/etcd \\\n  --enable-v2=true \\\n  --data-dir=/srv/data --wal-dir=/srv/log\n';
   const text = plan(['3.5.33', '3.6.14'], {files: [{path: 'my etcd.service', form: 'systemd-unit', text: unit}]});
   expect(text).toMatch(
-    /unit='my etcd'.*start_changed\(\) {\s+systemctl daemon-reload.*# {3}- +--enable-v2=true.*start_changed/s,
+    /unit='my etcd'.*start_changed\(\) { systemctl daemon-reload.*# {3}- +--enable-v2=true.*start_changed/s,
   );
   expect(text).toMatch(/dir=\/srv\/data wal=\/srv\/log.*check v2store --data-dir "\$dir" --wal-dir "\$wal"/s);
 });
@@ -202,7 +202,7 @@ test('a StatefulSet is scaled down only for a restore, and a pod is deleted only
       'stop_member',
     );
   const text = plan(['3.5.33', '3.6.14'], {files: FORMS.slice(-1)}).split(/^1\. /m)[1];
-  expect(text.match(/\w+(?= &&\s+kubectl .* delete pod)/g)).toEqual(['may_restart', 'may_roll_back']);
+  expect(text.match(/\w+(?= &&\s+delete_pod)/g)).toEqual(['may_restart', 'may_roll_back']);
 });
 
 test('step 1 needs each image on the machine, and an etcdctl that can move the leader', () => {

@@ -16,6 +16,10 @@ import {NEW_URLS, releaseOfTool, WAL_MIB} from './set-up.ts';
 
 export const GOING_BACK = 'On a machine where a step has failed, set failed=leave.';
 
+const WITHOUT_PROBES = byHand(
+  'unless podManagementPolicy is Parallel, remove the probes until all pods run: the first has no quorum',
+);
+
 export function backupItems(release: string, site: Site): Item[] {
   return [
     prose('Not simulated, because it only reads: the backup. Keep a copy on another machine.'),
@@ -45,12 +49,11 @@ const unlessRestored = (...words: string[]): string[] => [
 ];
 
 function restoreItems({release, skipsHashCheck, files, changes, isReplaced}: Restoring, site: Site): Item[] {
-  const manager = linesOf(site.manager);
-  const together = manager.together?.('');
+  const isStatefulSet = site.manager.kind === 'stateful-set';
   const options = {file: '"$backup"', initialCluster: '"$cluster"', token: 'restored', skipsHashCheck};
   const restore = restoreCommand({...options, bump: revisionBumpOf(release)});
   // A member of the old cluster that still runs would take writes that are then lost. A StatefulSet has stopped all.
-  const closed = together === undefined ? ['have_all_stopped &&'] : [];
+  const closed = isStatefulSet ? [] : ['have_all_stopped &&'];
   const tool = releaseOfTool(fileTool(release), release);
   const room = ['size=$(mib_of "$backup") &&', `has_room "$dir" $((size + ${WAL_MIB}))`];
   // A new machine is not among the members of the backup, and only stops.
@@ -78,8 +81,8 @@ function restoreItems({release, skipsHashCheck, files, changes, isReplaced}: Res
     'use_backup',
     unlessRestored(...closed, 'rm -f "$(state_file)" &&', ...restore),
     heading('For each member, without waiting for the one before it'),
-    ...(together?.start.filter(({kind}) => kind !== 'shell') ?? []),
-    ...startItems(site, together !== undefined),
+    ...(isStatefulSet ? [WITHOUT_PROBES] : []),
+    ...startItems(site, isStatefulSet),
     heading('After the last member'),
     releaseCheck(release),
   ];

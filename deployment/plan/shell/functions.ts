@@ -1,6 +1,6 @@
 // deployment/plan/shell/functions.ts: reads the functions of bash that steps are made of, and chooses those that a plan needs.
 //
-// A .sh file in this folder has only comments and functions. A definition has one line, or ends with a line `}` or `)`.
+// A .sh file below this folder has only comments and functions. A definition has one line, or ends with a line `}` or `)`.
 // The script leaves out the comments between them, and has a value in the place of each @NAME@. All functions keep these rules:
 // - A function that cannot find out what it is asked fails. A question with several answers prints its answer, so
 //   that a failure matches none of them.
@@ -13,7 +13,6 @@
 import {readFileSync} from 'node:fs';
 import {assert, must} from '../../../base/assert.ts';
 import {ROOT} from '../../../base/host/package-root.ts';
-import {SHELL_WIDTH} from '../lines.ts';
 
 /** The definitions, by name. */
 export type Functions = Readonly<Record<string, string>>;
@@ -29,16 +28,6 @@ export function readFunctions(files: readonly string[], values: Readonly<Record<
     definition.replace(/@([A-Z_]+)@/g, (_all, name: string) => must(values[name], `@${name}@ has a value`));
   return Object.fromEntries([...text.matchAll(DEFINITION)].map(([definition, name]) => [name, filled(definition)]));
 }
-
-function definitionOf(name: string, body: string): string {
-  if (body.includes('\n')) return `${name}() {${body.startsWith('#') ? '   ' : ''}${body}\n}`;
-  const line = `${name}() { ${body}; }`;
-  return line.length <= SHELL_WIDTH ? line : `${name}() {\n  ${body}\n}`;
-}
-
-/** For functions that are made from the user's configuration. A body of several lines begins with a line break, or with a comment. */
-export const functionsOf = (bodies: Readonly<Record<string, string>>): Functions =>
-  Object.fromEntries(Object.entries(bodies).map(([name, body]) => [name, definitionOf(name, body)]));
 
 /** The functions that `text` calls, and those that they call. */
 function calledBy(all: Functions, text: string): Set<string> {

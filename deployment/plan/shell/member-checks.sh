@@ -23,6 +23,8 @@ is_stopped() { [ "$(lock_state)" = free ]; }
 
 is_running() { [ "$(lock_state)" = locked ]; }
 
+unless_running() { case $(lock_state) in locked) ;; free) "$@" ;; *) false ;; esac; }
+
 port_state() {   # URL. Prints closed, silent, open or unreachable.
   # shellcheck disable=SC2016 # The inner bash expands them.
   local place=${1#*://} knock='exec 3<>"/dev/tcp/$0/$1"; echo silent; printf "HEAD / HTTP/1.0\r\n\r\n" >&3'

@@ -1,4 +1,4 @@
-# deployment/plan/shell/recover/settings.sh: reads the settings of a member before its start. The plan defines `own_settings`.
+# deployment/plan/shell/recover/settings.sh: reads the settings of a member before its start. The file of its manager has `own_settings`.
 # These functions find a wrong setting, but cannot prove that there is none: a script can compute it.
 
 unread() {
