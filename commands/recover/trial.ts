@@ -3,6 +3,7 @@ import {InvariantError, must} from '../../base/assert.ts';
 import type {FileData} from '../../base/env/file-image.ts';
 import type {MemberData} from '../../cluster/model/simulated-options.ts';
 import {databaseOf, filesForStart} from '../../deployment/examination/inputs/inputs.ts';
+import {isFailureInMember, UnsimulatedData} from '../../deployment/files/unsimulated-data.ts';
 import {TlsFiles} from '../../deployment/on-binaries/tls-files.ts';
 import {UserDeployment} from '../../deployment/on-binaries/user-deployment.ts';
 import {MemberExited} from '../../library/run/errors.ts';
@@ -50,7 +51,7 @@ export function givenDatabase({history}: Outage, path: string, withChecksum: boo
 const withOwnNames = (message: string, data: readonly MemberData[]): string =>
   message.replace(/^m(\d+)\b/, (machine, number) => data[Number(number) - 1]?.name ?? machine);
 
-/** Throws an Error if etcdsim itself has failed. */
+/** Throws UnsimulatedData, or another Error if etcdsim itself has failed. */
 export async function runScript(
   script: Script,
   options: ClusterOptions & {readonly data: readonly MemberData[]},
@@ -62,6 +63,8 @@ export async function runScript(
     recovered = await new RecoveryExecutor(cluster, script).run(onStep);
   });
   const own = run.findings.find(({kind}) => kind === 'error');
+  const isOnModel = (options.binary ?? options.etcd) === undefined;
+  if (own !== undefined && isOnModel && isFailureInMember(own)) throw new UnsimulatedData(own);
   if (own !== undefined) throw new InvariantError(own.stack ?? own.message);
   if (run.failure !== undefined && !isOfEtcd(run.failure)) throw run.failure;
   const exit = run.findings.find(({rule}) => rule === 'member-exited');

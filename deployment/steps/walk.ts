@@ -13,6 +13,7 @@ import type {Cluster} from '../../library/run/cluster.ts';
 import {outcomeOf} from '../../library/run/outcome.ts';
 import type {CaseRun, ClusterOptions, Context} from '../../library/run/simulate.ts';
 import {runCase} from '../../library/run/simulate.ts';
+import {isFailureInMember, UnsimulatedData} from '../files/unsimulated-data.ts';
 import {Clients} from './clients.ts';
 import {Executor} from './execute.ts';
 import type {WalkFailure} from './failure.ts';
@@ -109,7 +110,7 @@ export async function resultOf(walk: Walk, options: WalkOptions): Promise<WalkRe
   return {failure, leftOut: leftOut.filter((name) => name !== 'v2-directories')};
 }
 
-/** Runs the upgrade. Undefined: nothing went wrong. Throws an Error if etcdsim itself failed. */
+/** Runs the upgrade. Undefined: nothing went wrong. Throws UnsimulatedData, or another Error if etcdsim itself failed. */
 export async function failureOf(
   walk: Walk,
   {binaries, afterSection, rejectsPeers, ...options}: WalkOptions = {},
@@ -184,6 +185,13 @@ export async function failureOf(
   if (outcome.verdict !== 'error' && isInPast && (position.stage > 0 || walk.isPastAssumed === true)) {
     const unreached = finding('past-not-reached', {release: route[current]?.release});
     return {...position, ...identityOf(unreached), isUndecided: true};
+  }
+  const own = outcome.findings.find(({kind}) => kind === 'error');
+  if (own !== undefined && isFailureInMember(own) && data.length > 0 && (binaries ?? options.etcd) === undefined) {
+    // This throws if the model also fails on a cluster of our own.
+    const {data: _data, backup: _backup, onStep: _onStep, ...withoutData} = walk;
+    await failureOf(withoutData, options);
+    throw new UnsimulatedData(own);
   }
   const failure = walkFailureOf(outcome, run.failure, position);
   // What a step has thrown has its rule only in the failure.

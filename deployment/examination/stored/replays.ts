@@ -1,8 +1,10 @@
 // deployment/examination/stored/replays.ts: brings each database of one history to later entries of its log, with the model.
 // Members that are only behind then have the same data as the others.
-import {must} from '../../../base/assert.ts';
-import {withModel} from '../../../cluster/specification/model-state.ts';
+import {InvariantError, must} from '../../../base/assert.ts';
+import {type ModelState, withModel} from '../../../cluster/specification/model-state.ts';
 import {BackendError} from '../../../server-core/backend/backend-error.ts';
+import type {Entry} from '../../../server-core/raftpb/types.ts';
+import {UnsimulatedData} from '../../files/unsimulated-data.ts';
 import {DATABASE, databaseOf, type Input} from '../inputs/inputs.ts';
 import {type ClusterLog, hasEffect} from './cluster-log.ts';
 import {type Buckets, type Contents, contentsIn, NO_BUCKETS, readBuckets} from './contents.ts';
@@ -19,6 +21,16 @@ const basesOf = ({history, log}: HistoryState): Base[] => [
   ...history.flatMap((input) => (input.survey.db ? [{input, index: input.survey.db.content.consistentIndex}] : [])),
   ...(log.beginsEmpty ? [{index: 0}] : []),
 ];
+
+/** Throws UnsimulatedData. */
+function execute(state: ModelState, entry: Entry): void {
+  try {
+    if (hasEffect(entry)) state.apply(entry);
+  } catch (error) {
+    throw error instanceof InvariantError ? new UnsimulatedData(error) : error;
+  }
+  state.events.length = 0;
+}
 
 export class Replays {
   /** The bases whose records etcd can read. */
@@ -55,10 +67,7 @@ export class Replays {
       if (this.log.lastChange(from, to) === from)
         return file === undefined ? read(NO_BUCKETS) : readBuckets(DATABASE, file, read);
       return withModel({release: this.release}, file, (state) => {
-        for (const entry of this.log.between(from, to)) {
-          if (hasEffect(entry)) state.apply(entry);
-          state.events.length = 0;
-        }
+        for (const entry of this.log.between(from, to)) execute(state, entry);
         return read(state.applier.backend.batch);
       });
     } catch (error) {
