@@ -67,6 +67,7 @@ function ofFilesApart(outage: Outage): string[] {
     const lacksName = (part: 'users' | 'roles'): boolean =>
       [...side.contents[part].keys()].some((name) => !kept.contents[part].has(name));
     if (count === 0 && !lacksName('users') && !lacksName('roles')) return [];
+    if (stored.comparison.isOriginOf(kept, side)) return [];
     const what = count === 0 ? 'users or roles' : `writes to ${counted(count, 'key')}`;
     const choice = hasDatabase(side) ? ` To keep it instead, add --recovery ${word(choiceOf(side))}.` : '';
     return `The data of ${pathsText(side.inputs)} belongs to no present member, and has ${what} that the members lack.${choice}`;

@@ -8,6 +8,7 @@ import {type Buckets, NO_BUCKETS} from '../stored/contents.ts';
 import {hasOwnData} from '../stored/histories.ts';
 import {droppedKeys} from './dropped-keys.ts';
 import {loggedWrites} from './logged-writes.ts';
+import {isRestoredFrom} from './restored-from.ts';
 import type {Side} from './sides.ts';
 import {checksumOf, currentOf, type Versions, versionsIn} from './versions.ts';
 
@@ -57,6 +58,7 @@ export class Comparison {
   private readonly sides: readonly Side[];
   private readonly versions = new Map<string, Versions>();
   private readonly results = new Map<string, Dropped>();
+  private readonly origins = new Map<string, boolean>();
 
   constructor(sides: readonly Side[]) {
     this.sides = sides;
@@ -73,9 +75,17 @@ export class Comparison {
   }
 
   dropped(kept: Side, other: Side): Dropped {
-    const pair = [kept, other].map((side) => this.sides.indexOf(side)).join();
+    const pair = this.pairOf(kept, other);
     const result = this.results.get(pair) ?? (kept === other ? NOTHING : this.compared(kept, other));
     this.results.set(pair, result);
+    return result;
+  }
+
+  /** Are these files of no present member only an earlier state of the kept side, from before its restore? */
+  isOriginOf(kept: Side, other: Side): boolean {
+    const pair = this.pairOf(kept, other);
+    const result = this.origins.get(pair) ?? (other.isApart && isRestoredFrom(kept, this.versionsOf(kept), other));
+    this.origins.set(pair, result);
     return result;
   }
 
@@ -84,6 +94,10 @@ export class Comparison {
     const versions = this.versions.get(place) ?? readSide(side, index, versionsIn);
     this.versions.set(place, versions);
     return versions;
+  }
+
+  private pairOf(kept: Side, other: Side): string {
+    return [kept, other].map((side) => this.sides.indexOf(side)).join();
   }
 
   private compared(kept: Side, other: Side): Dropped {
@@ -96,6 +110,7 @@ export class Comparison {
     for (const key of keys.keys()) if (!atEnd.has(key)) keys.delete(key);
     for (const key of isShared ? [] : this.replacedInKeptLog([...keys.keys()], kept, other, hasOwnRequests))
       keys.delete(key);
+    if (keys.size > 0 && this.isOriginOf(kept, other)) return NOTHING;
     if (!isShared && !hasOwnRequests) return {keys, others: []};
     for (const [key, value] of isShared ? [] : unappliedOf(other)) {
       const own = currentOf(this.versionsOf(kept), key)?.checksum;

@@ -60,14 +60,23 @@ export class Replays {
     return known.get(index);
   }
 
-  /** Undefined: the database has records that etcd cannot read, or the model cannot execute an entry on it. */
-  readAt<T>({input, index: from}: Base, to: number, read: (buckets: Buckets) => T): T | undefined {
+  /**
+   * `later`: entries of another log, which follow those up to `to`.
+   * Undefined: the database has records that etcd cannot read, or the model cannot execute an entry on it.
+   */
+  readAt<T>(
+    {input, index: from}: Base,
+    to: number,
+    read: (buckets: Buckets) => T,
+    later?: Iterable<Entry>,
+  ): T | undefined {
     const file = input && must(databaseOf(input), 'a base has a database');
     try {
-      if (this.log.lastChange(from, to) === from)
+      if (later === undefined && this.log.lastChange(from, to) === from)
         return file === undefined ? read(NO_BUCKETS) : readBuckets(DATABASE, file, read);
       return withModel({release: this.release}, file, (state) => {
         for (const entry of this.log.between(from, to)) execute(state, entry);
+        for (const entry of later ?? []) execute(state, entry);
         return read(state.applier.backend.batch);
       });
     } catch (error) {
