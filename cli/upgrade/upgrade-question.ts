@@ -103,6 +103,10 @@ export async function questionOf(
   const targets = given.via === undefined ? [to, normalizeRelease(context.typedTo ?? to)] : [];
   const way = targets.map((target) => wayTo(target, from, states)).find(Boolean);
   const isUpToDate = needsRuns(states, way) && hasTarget(present, next, context.typedTo);
+  if (way === undefined && isUpToDate && from === undefined)
+    throw new InputError(
+      `--to ${to}: the data shows only that the cluster runs etcd ${minorOf(present)}; add --from with its patch, as \`etcd --version\` prints it`,
+    );
   if (way === undefined && (isUpToDate || !needsRuns(states, way))) {
     const route = [...new Set(isUpToDate ? [present] : [present, ...next])].map((release) => ({release}));
     const upgrade = {route, now: present, by: methodOf(given.by), flags: ownFlags(given), ...(facts && {facts})};

@@ -17,6 +17,10 @@ function minorsWith(test: (release: string) => boolean): string {
   return minors.length > 2 ? `${minors[0]} to ${minors.at(-1)}` : listed(minors);
 }
 
+/** For the beginning of a sentence. Without those words, a release that no log shows would read as the user's. */
+const subjectOf = (release: string, logged: string | undefined): string =>
+  release === logged ? release : `The newest release that etcdsim knows, ${release},`;
+
 export function adviceOnApi({text, release}: Occurrence): Advice {
   const [path] = /\/v(?:2|3alpha|3beta|3)(?![\w@.])/.exec(text) ?? [];
   const assumed = release ?? newestOf();
@@ -30,7 +34,7 @@ export function adviceOnApi({text, release}: Occurrence): Advice {
   }
   if (path === undefined || path === '/v2' || gatewayPathsOf(assumed).includes(path)) return {};
   return {
-    check: `Only etcd ${minorsWith((one) => gatewayPathsOf(one).includes(path))} have the gateway under ${path}. ${assumed} has it under ${listed(gatewayPathsOf(assumed))}.`,
+    check: `Only etcd ${minorsWith((one) => gatewayPathsOf(one).includes(path))} have the gateway under ${path}. ${subjectOf(assumed, release)} has it under ${listed(gatewayPathsOf(assumed))}.`,
     remedy: `Let the client use ${gatewayPathsOf(assumed)[0]}, or update it; no setting of etcd adds ${path}. Patroni chooses the path by the cluster version, so check /version on each member, and then restart Patroni.`,
   };
 }
@@ -45,5 +49,6 @@ export function adviceOnFlag({text, release}: Occurrence): Advice {
   if (rejecting === undefined) return {check: `${known} Compare that with \`etcd --version\`.`};
   const value = flagNamed(name)?.kind === 'bool' ? 'true' : 'VALUE';
   const successors = formsIn(rejecting, {name, text: value}).map((form) => `--${form.name}=${form.text}`);
-  return {check: `${known} ${rejecting} has ${successors.length === 0 ? 'nothing' : listed(successors)} in its place.`};
+  const instead = successors.length === 0 ? 'nothing' : listed(successors);
+  return {check: `${known} ${subjectOf(rejecting, release)} has ${instead} in its place.`};
 }

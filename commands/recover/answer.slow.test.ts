@@ -1,6 +1,6 @@
 // Outages of simulated clusters: which recovery comes first, what it loses, and when that is provably nothing.
 import {beforeAll, describe, expect, test} from 'vitest';
-import {chosenIn} from '../../reports/recover/words.ts';
+import {chosenIn, stateText} from '../../reports/recover/words.ts';
 import {changed, cutAt, zeroedAt} from './testing/damage.ts';
 import {answerFor, filesOf, happen, without} from './testing/outages.ts';
 
@@ -527,6 +527,12 @@ describe('a single member', () => {
     expect([answer.isHealthy, answer.inputs[0].start.works]).toEqual([false, false]);
     expect(answer.overview[1].title).toBe('Install etcd 3.6');
     expect(answer.steps[2].lines[1].text).toBe('if it has etcd 3.5.16: replace the binary by etcd 3.6.18');
+  });
+
+  test('is not said to run the patch that is only advised', async () => {
+    const answer = await answerFor({m1: single.healthy}, undefined, {release: '3.5.16', seenReleases: []});
+    expect(answer.overview[1].title).toBe('Install etcd 3.6');
+    expect(stateText(answer)).toMatch(/^etcd 3\.6 with 1 member\./);
   });
 
   test('is told to change the manifest where it is, if no step has stopped its static pod', async () => {

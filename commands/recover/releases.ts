@@ -77,7 +77,7 @@ export function programOf(given: ProgramGiven, version: string): Program {
     if (!exits || fitting === undefined || minor === '' || minorOf(tried.release) === minor) return undefined;
     const program = programFor(seenReleases.includes(fitting) ? fitting : newestOf(minor));
     const wrongBinary = wrongBinaryOf(tried, program);
-    return wrongBinary && {...program, isReleaseAssumed: false, wrongBinary};
+    return wrongBinary && {...program, wrongBinary};
   };
   if (named !== undefined) {
     const program = programFor(named, build);
