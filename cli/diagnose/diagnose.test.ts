@@ -74,6 +74,19 @@ const READY = json('info', 'ready to serve client requests');
 const sync = (took) => json('warn', 'slow fdatasync', {took});
 const ofLines = (...lines) => [saved(lines.flat().join('\n'))];
 
+test.each([
+  "[WARNING] Deprecated '--logger=capnslog' flag is set; use '--logger=zap' flag instead",
+  'flag provided but not defined: -log-format',
+  'invalid value "soon" for flag -heartbeat-interval: parse error',
+])('the first line of the next process is no part of an exit: %s', async (first) => {
+  const start = '2026-01-01 00:00:00.000001 I | etcdmain: etcd Version: 3.4.23';
+  const words = 'etcdmain: error listing data dir: /var/lib/etcd';
+  const exit = `2026-01-01 00:00:00.000002 C | ${words}`;
+  const {stories, causes} = await diagnosed(ofLines(start, exit, first, start));
+  expect(stories[0].processes[0].end.text).toBe(words);
+  expect(causes.flatMap(({lines}) => lines.map(({text}) => text))).toContain(exit);
+});
+
 test('each process is told with its end, and a loop is one item', async () => {
   const panic = [json('panic', 'something new', {error: 'a "reason"'}), 'panic: something new'];
   const loop = Array.from({length: 500}, () => [START, ...panic]).flat();

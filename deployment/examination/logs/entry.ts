@@ -38,6 +38,8 @@ const BEGINNING = new RegExp(
   [
     /^[\s>│]*(?:$|\{\s*$|\{\W{0,3}(?:level|log)\b|time=|[A-Z]{4}\[\d|[IWEF]\d{4} |\d{4}[-/]\d\d[^\s"“”]*\s)/,
     /^[\s>│]*(?:panic:|fatal error:|Error:|goroutine \d|\S+ exited with code |\[pod\/|[\w.-]+\s+\|\s)/,
+    // Before etcd has a logger, it prints these without a time. They follow the last line of the previous process.
+    /^[\s>│]*(?:\[WARNING\] |flag provided but not defined: |invalid (?:boolean )?value .* for (?:flag )?-)/,
     /^[^"“”]{0,60}\s\d\d:\d\d:\d\d/,
     /\{["“”]level["“”]:/,
   ]
