@@ -3,7 +3,7 @@ import {expect, test} from 'vitest';
 import {Score} from '../outages/score.ts';
 import {ABSENT} from './conditional-clients.ts';
 import {drawDivergence, WAYS} from './draw-divergence.ts';
-import {judgeDivergence, type Observed} from './judge-divergence.ts';
+import {judgeDivergence, judgeUpgrade, type Observed} from './judge-divergence.ts';
 
 test('the seeds cover all ways, sizes and releases, and a directory of each side is given', () => {
   const all = Array.from({length: 60}, (_, at) => drawDivergence(at + 1, ['3.3.25', '3.4.23', '3.5.16']));
@@ -66,4 +66,16 @@ test.each([
   const score = new Score();
   judgeDivergence(score, {...BY_MAJORITY, ...observed});
   expect([...score.judged].flatMap(([rule, violation]) => (violation === undefined ? [] : rule))).toEqual(rules);
+});
+
+test.each([
+  ['not-safe', ['alarm', 'diverged'], undefined],
+  ['not-safe', ['alarm', 'behind'], 'with --endpoints, it says not-safe, and names alarm, behind'],
+  ['not-safe', [], 'with --endpoints, it says not-safe, and names no state'],
+  ['no-problem-found', ['diverged'], 'with --endpoints, it says no-problem-found, and names diverged'],
+])('the judge on an upgrade that is %s, with the states %j', (safety, kinds, violation) => {
+  const score = new Score();
+  const states = kinds.map((kind) => ({kind, severity: 'unfit', preventsVerdict: true}));
+  judgeUpgrade(score, '--endpoints', {safety, states});
+  expect([...score.judged]).toEqual([['upgrade', violation]]);
 });

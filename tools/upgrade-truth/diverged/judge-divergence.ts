@@ -2,6 +2,7 @@
 // It shares no code with the product's examination, and reads no file of etcd.
 import {isDeepStrictEqual} from 'node:util';
 import type {KeyFate, ShownSide, SideRule} from '../../../reports/recover/recovery-answer.ts';
+import type {PrintedAnswer} from '../ask.ts';
 import type {Score} from '../outages/score.ts';
 import type {ConfirmedWrite, Contents} from './conditional-clients.ts';
 
@@ -61,6 +62,18 @@ function hasItsFate({key, value, fate}: SavedKey, contents: Contents): boolean {
   const kept = contents.get(key)?.value;
   if (kept === value) return false;
   return value === undefined ? fate.endsWith('brought-back') : fate === (kept === undefined ? 'lost' : 'taken-back');
+}
+
+/** An answer that is red only for a problem of the route, an alarm or a member that is behind has not noticed that the data differs. */
+export function judgeUpgrade(
+  score: Score,
+  option: string,
+  {safety, error, states}: Pick<PrintedAnswer, 'safety' | 'error' | 'states'>,
+): void {
+  if (error !== undefined) return score.judge('answer', `upgrade ${option}: ${error}`);
+  const hasNoticed = safety !== 'no-problem-found' && states.some(({kind}) => kind === 'diverged');
+  const named = states.map(({kind}) => kind).join(', ') || 'no state';
+  score.judge('upgrade', !hasNoticed && `with ${option}, it says ${safety}, and names ${named}`);
 }
 
 export function judgeDivergence(score: Score, observed: Observed): void {

@@ -21,7 +21,7 @@ import {RealFailure} from '../waiting.ts';
 import {ConditionalClients, type Contents, fromBase64} from './conditional-clients.ts';
 import {type Diverging, diverge, membersWithQuorum, reconnect, sideOf} from './diverge.ts';
 import type {Divergence} from './draw-divergence.ts';
-import {judgeDivergence, type Observed, type SavedKey} from './judge-divergence.ts';
+import {judgeDivergence, judgeUpgrade, type Observed, type SavedKey} from './judge-divergence.ts';
 
 interface Trial extends Diverging {
   readonly score: Score;
@@ -55,14 +55,10 @@ async function majorityOf(trial: Trial): Promise<RealMachine[]> {
   return groups.find(({length}) => length >= quorumOf(trial.cluster.members.length)) ?? [];
 }
 
-/** An answer that is red only for a problem of the route has not noticed anything. */
 async function askUpgrade({cluster, score}: Trial, option: string, values: readonly string[]): Promise<void> {
   const {created, route} = cluster.past;
   const question = ['--from', created, '--to', ...route, ...values.flatMap((value) => [option, value])];
-  const {safety, error, states} = await ask(question, cluster.site.watchdog);
-  if (error !== undefined) return score.judge('answer', `upgrade ${option}: ${error}`);
-  const hasNoticed = safety !== 'no-problem-found' && states.some(({severity}) => severity !== 'note');
-  score.judge('upgrade', !hasNoticed && `with ${option}, it says ${safety}, and names ${states.length} states`);
+  judgeUpgrade(score, option, await ask(question, cluster.site.watchdog));
 }
 
 async function askUpgradeOfCopies(trial: Trial): Promise<void> {
