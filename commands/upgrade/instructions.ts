@@ -7,16 +7,17 @@ import {changesOnRoute} from '../../deployment/config/on-route.ts';
 import {byHand, prose} from '../../deployment/plan/lines.ts';
 import {linesOf} from '../../deployment/plan/manager.ts';
 import {COPY_IF_BROKEN} from '../../deployment/plan/recover-first.ts';
-import type {Heading, Runbook} from '../../deployment/plan/runbook.ts';
+import type {Runbook} from '../../deployment/plan/runbook.ts';
 import type {Site} from '../../deployment/plan/site.ts';
 import type {ClusterStep, EachMember, MemberStep, Move, Precaution, Section} from '../../deployment/steps/steps.ts';
 import type {PlanLine} from '../../reports/upgrade/upgrade-page.ts';
-import {isSince, versionOf} from '../../server-core/release/release.ts';
+import {isSince, minorOf, versionOf} from '../../server-core/release/release.ts';
 import {clusterCommands, comparison, listCheck, releaseCheck} from './plan/cluster-commands.ts';
-import {MachineLines, UNLOCK} from './plan/machine.ts';
-import {type Draft, heading, type Item, numbered, onEach, onOne} from './plan/numbered.ts';
+import {END_TURN, MachineLines} from './plan/machine.ts';
+import {type Draft, type HeadingItem, heading, type Item, numbered, onEach, onOne} from './plan/numbered.ts';
+import {releasesBefore, withReleases} from './plan/releases.ts';
 import {backupItems, restorePart, restorePlan} from './plan/restore-plan.ts';
-import {canRollBack, hasPointOfNoReturn, limitLines, rollbackChecks, rollbackPart} from './plan/rollback.ts';
+import {canRollBack, hasPointOfNoReturn, limitLines, rollbackPart} from './plan/rollback.ts';
 import {firstStep, NEW_URLS, type Needs, releaseOfTool, withSetUp} from './plan/set-up.ts';
 
 /** The number of the first section's part, after the set-up and the checks. */
@@ -118,16 +119,16 @@ function draftsOf(sections: readonly Section[], site: Site): Draft[] {
         items.push({where: 'For each member, when it is stopped the next time', due: {scope: 'later'}}, ...left);
       if (moves.length > 0) items.push(prose('You are done. What follows is only for going back.'));
     }
-    return {title: titleOf(section), items};
+    return {title: titleOf(section), items: withReleases(items, section, releasesBefore(sections, at, site))};
   });
   const restores = moves.some(hasPointOfNoReturn) ? [restorePart(first, site, moves.some(replacesMachines))] : [];
   return [...parts, ...[...rollbacks, ...restores].map((draft) => ({...draft, isOptional: true}))];
 }
 
-/** A new machine has no notes, and another member id, so `next` could not follow a member that is replaced. */
-const turnHeading = ({members, isReplaced, release}: Context): Heading => ({
+const turnHeading = (section: Section, {members, isReplaced, release}: Context): HeadingItem => ({
   ...heading('For each member', members),
-  due: members === undefined && !isReplaced ? {scope: 'turn', release} : undefined,
+  due: isReplaced ? {scope: 'replacement'} : {scope: 'turn', release: versionOf(release)},
+  states: hasJob(section) ? [['is_downgrading', minorOf(release)]] : [],
 });
 
 function sectionItems(section: Section, context: Context): Item[] {
@@ -141,7 +142,7 @@ function sectionItems(section: Section, context: Context): Item[] {
   if (section.purpose === 'move') items.push(...section.precautions.flatMap((one) => precautionItems(one, context)));
   for (const [at, step] of section.steps.entries()) {
     if (step.kind === 'each-member') {
-      items.push(turnHeading(context), ...turnItems(step, context));
+      items.push(turnHeading(section, context), ...turnItems(step, context));
       if (context.isReplaced) items.push(heading("On each member's machine, after the last one"), NEW_URLS);
     } else {
       const before = section.steps[at - 1];
@@ -242,9 +243,11 @@ interface Context {
 function turnItems({steps, order}: EachMember, context: Context): Item[] {
   const restarts = steps.some(({kind}) => kind === 'stop' || kind === 'restart');
   // A leader that is replaced hands over to its successor, which costs no election.
-  const checks = [NOTE_STATE, ...(order === 'leader-last' ? [`is_in_order ${versionOf(context.release)}`] : [])];
-  return [...(restarts ? checks : []), ...steps.flatMap((step) => memberItems(step, context))];
+  const inOrder: Item[] = order === 'leader-last' ? [{from: ['is_in_order', versionOf(context.release)]}] : [];
+  return [...(restarts ? [...inOrder, NOTE_STATE] : []), ...steps.flatMap((step) => memberItems(step, context))];
 }
+
+const endOfTurn = (release: string): Item[] => [END_TURN, {leaves: ['runs_release', versionOf(release)]}];
 
 function memberItems(step: MemberStep | ClusterStep, {machine, release, isReplaced}: Context): Item[] {
   switch (step.kind) {
@@ -289,7 +292,7 @@ function memberItems(step: MemberStep | ClusterStep, {machine, release, isReplac
         releaseCheck(release, prefix),
         `within 'the member to be healthy' ${prefix}healthy`,
         state,
-        ...(isReplaced ? [] : [UNLOCK]),
+        ...(isReplaced ? [] : endOfTurn(release)),
         ...clusterCommands(step),
       ];
     }
@@ -331,12 +334,11 @@ function turnBack(move: Move, changes: readonly PlanLine[], context: Context): I
   const {site, machine, isReplaced} = context;
   // It waits for this member alone, because others can be down until their turn.
   const checks = [releaseCheck(from), "within 'the member to be healthy' healthy"];
-  if (!isReplaced) return [...machine.returnTo(from, changes, rollbackChecks(move)), ...checks, UNLOCK];
+  if (!isReplaced) return [...machine.returnTo(from, changes), ...checks, ...endOfTurn(from)];
   // A removed member never starts again on its data, so the same steps bring another machine.
   const back = {...context, release: from, machine: new MachineLines(site, from)};
-  const items = turnOf(move).flatMap((step) => {
+  return turnOf(move).flatMap((step) => {
     if (step.kind === 'add-member') return [...memberItems({...step, release: from}, back), ...changes];
     return isOfFlags(step) ? [] : memberItems(step, back);
   });
-  return [NEW_URLS, ...rollbackChecks(move), ...items];
 }

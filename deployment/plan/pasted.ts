@@ -10,7 +10,8 @@
 import {printable} from '../../base/printable.ts';
 import type {PlanLine, PlanPart} from '../../reports/upgrade/upgrade-page.ts';
 import {prose, shell, word} from './lines.ts';
-import {chainLines, fitsAnyMember, type Group, type Runbook} from './runbook.ts';
+import type {Group} from './parts.ts';
+import {chainLines, fitsAnyMember, type Runbook} from './runbook.ts';
 import {assignmentLines, isPlaceholder, MEANINGS, type Variables} from './variables.ts';
 
 const HOW = [

@@ -3,46 +3,13 @@
 
 import {digestText} from '../../base/digest.ts';
 import {withEachField} from '../../base/nested-fields.ts';
-import type {PlanLine} from '../../reports/upgrade/upgrade-page.ts';
 import {type Command, continued, word} from './lines.ts';
-import {type Due, routeOf} from './route.ts';
+import {groupsOf, type Part, type Step, stepsIn} from './parts.ts';
+import {routeOf, withOrder} from './route.ts';
 import {PROBE_KEY} from './shell/checks.ts';
 import {type Functions, functionLines, readFunctions} from './shell/functions.ts';
+import {stateWords} from './states.ts';
 import {CONSENTS, type Variables} from './variables.ts';
-
-export interface Step {
-  /** That of its part, or 3.1, 3.2 and so on. The groups of a recovery have the same step in their own ways. */
-  readonly number: string;
-  /** If its part has several steps. */
-  readonly title?: string | undefined;
-  /** What the operator does first, with diffs. */
-  readonly byHand: readonly PlanLine[];
-  /** What the operator fills in at this step. */
-  readonly variables?: Variables;
-  readonly commands: readonly Command[];
-}
-
-export interface Heading {
-  /** As in "On one machine". */
-  readonly where: string;
-  /** The steps refuse all other members. */
-  readonly members?: readonly string[] | undefined;
-  /** Undefined: `next` cannot take these steps. */
-  readonly due?: Due | undefined;
-}
-
-/** A machine takes all steps of a group before the next machine begins. */
-export interface Group extends Heading {
-  readonly steps: readonly Step[];
-}
-
-export interface Part {
-  readonly title: string;
-  /** It is for going back, or for putting keys back. */
-  readonly isOptional?: boolean | undefined;
-  /** A string is a paragraph. */
-  readonly contents: readonly (Group | string)[];
-}
 
 interface Contents {
   readonly command: 'upgrade' | 'recover';
@@ -62,18 +29,16 @@ export interface Runbook extends Contents {
   readonly id: string;
   /** The lines that define the functions. */
   readonly definitions: readonly string[];
-  /** What the script needs for its command `next`. Undefined: it has none. */
-  readonly next?: {readonly route: readonly string[]; readonly definitions: readonly string[]} | undefined;
+  /** The further definitions that the script needs for its command `next`. Undefined: it has none. */
+  readonly next?: readonly string[] | undefined;
 }
 
 export const COMMON_FUNCTIONS: Functions = readFunctions(
-  ['basics.sh', 'turns.sh', 'machine-checks.sh', 'member-checks.sh', 'members.sh'],
+  ['basics.sh', 'steps.sh', 'machine-checks.sh', 'member-checks.sh', 'members.sh', 'next.sh', 'next-offline.sh'],
   {PROBE_KEY},
 );
 
-export const groupsOf = ({contents}: Part): Group[] => contents.filter((one) => typeof one !== 'string');
-export const stepsIn = (parts: readonly Part[]): Step[] => parts.flatMap(groupsOf).flatMap(({steps}) => steps);
-export const commandsIn = (steps: readonly Step[]): string => steps.flatMap(({commands}) => commands.flat()).join(' ');
+export const commandsIn = (steps: readonly Step[]): string => steps.flatMap((step) => chainOf(step).flat()).join(' ');
 export const fitsAnyMember = ({variables}: Runbook): boolean => 'name' in variables;
 
 /** A file belongs to its script, whose id depends on the steps that name the file. So they write `backup-$plan.db`. */
@@ -85,32 +50,44 @@ function textsWithId(field: unknown, id: string): unknown {
   return typeof field === 'string' ? withId(field, id) : field;
 }
 
+const onlyWords = (parts: readonly Part[]): string[] =>
+  parts
+    .flatMap(groupsOf)
+    .flatMap(({members = [], steps}) => steps.flatMap(({number}) => members.map((name) => `${number}:${word(name)}`)));
+
 /** It has only the functions and variables that its steps use. */
-export function runbookOf(contents: Contents, functions: Functions): Runbook {
+export function runbookOf(given: Contents, functions: Functions): Runbook {
+  const contents = {...given, parts: withOrder(given.parts)};
   const commands = `begin ${commandsIn(stepsIn(contents.parts))} end`;
   const all = {...COMMON_FUNCTIONS, ...functions};
   const definitions = functionLines(all, commands);
-  const route = routeOf(contents.parts.filter(({isOptional}) => isOptional !== true).flatMap(groupsOf));
-  const next = route.length === 0 ? undefined : {route, definitions: functionLines(all, 'run_next', commands)};
-  const read = new Set([commands, ...definitions, ...(next?.definitions ?? [])].join('\n').match(/(?<=\$\{?)\w+/g));
+  const route = routeOf(contents.parts);
+  const next = route.hasNext ? functionLines(all, 'run_next', commands) : undefined;
+  const read = new Set([commands, ...definitions, ...(next ?? [])].join('\n').match(/(?<=\$\{?)\w+/g));
   const used = (variables: Variables): Variables =>
     Object.fromEntries(Object.entries(variables).filter(([name]) => read.has(name) || name.startsWith('ETCDCTL_')));
   const id = digestText(JSON.stringify([contents, definitions])).slice(0, 6);
   const {parts, variables} = withEachField(contents, (_name, field) => textsWithId(field, id));
+  const order = {route: route.words.map(word), only: onlyWords(parts), reached: "''"};
   return {
     ...contents,
     id,
     definitions,
     next,
     parts,
-    variables: used({...variables, plan: id, ...CONSENTS}),
+    variables: used({...variables, plan: id, ...order, ...CONSENTS}),
     members: contents.members.map(({name, variables}) => ({name, variables: used(variables)})),
   };
 }
 
+function chainOf({from = [], commands, leaves = []}: Step): Command[] {
+  return [stateWords('starts_from', from), ...commands, ...(leaves.length === 0 ? [] : [stateWords('leaves', leaves)])];
+}
+
 /** Each command runs only if the one before it has succeeded. */
-export function chainLines({number, commands}: Step, members: readonly string[] = []): string[] {
-  return [[`begin ${number}`, ...members.map(word)], ...commands].flatMap((command, at) => {
+export function chainLines(step: Step, members: readonly string[] = []): string[] {
+  const commands = chainOf(step);
+  return [[`begin ${step.number}`, ...members.map(word)], ...commands].flatMap((command, at) => {
     const words = [command].flat();
     const end = at === commands.length ? '; end' : ' &&';
     return continued(words.with(-1, `${words.at(-1)}${end}`), at === 0 ? '' : '  ');

@@ -14,16 +14,21 @@ const WORK = [
   'echo "work in $dir: $downtime,$ETCDCTL_USER,$ETCDCTL_WRITE_OUT,$stray,$KUBECONFIG"',
 ];
 
-function machine({hasPassword = false, commands = WORK} = {}) {
+function machine({hasPassword = false, commands = WORK, due = undefined, ...states} = {}) {
   const cwd = temporaryFolder();
-  const second = {number: '2', byHand: [byHand('edit `the` $(file)')], commands};
+  const second = {number: '2', byHand: [byHand('edit `the` $(file)')], commands, ...states};
   const parts = [
-    {title: 'Check', contents: [{where: 'On each', steps: [{number: '1', byHand: [], commands: []}]}]},
-    {title: 'Work', contents: [{where: 'On two', members: ['m1', ODD], steps: [second]}]},
+    {
+      title: 'Check',
+      contents: [
+        {where: 'On each', due, members: due && ['m1', 'm2', ODD], steps: [{number: '1', byHand: [], commands: []}]},
+      ],
+    },
+    {title: 'Work', contents: [{where: 'On two', due, members: ['m1', ODD], steps: [second]}]},
     {title: 'Afterwards', contents: ['Save a backup.']},
   ];
   const members = ['m1', 'm2', ODD].map((name) => ({name, variables: {client: word(name)}}));
-  const variables = {dir: '<DATA-DIR>', todo: '1'};
+  const variables = {dir: '<DATA-DIR>'};
   const runbook = runbookOf({command: 'recover', introduction: [], variables, members, hasPassword, parts}, {});
   writeFileSync(join(cwd, 'steps.sh'), scriptOf(runbook).lines.join('\n'));
   const run = (words, env = {}) => {
@@ -45,10 +50,10 @@ describe.runIf(process.platform === 'linux')('the script', () => {
   test.each([
     ['1', /STOP: name a step, and the member.*exit 2$/s],
     ['9 m1', /STOP: there is no step 9.*exit 2$/s],
-    ['next m1', /STOP: these steps have no command next.*exit 2$/s],
+    ['next m1', /STOP: next does not go back.*exit 2$/s],
     ['1 m9', /STOP: the inputs show no member m9.*exit 2$/s],
     ['2 m2', /STOP: step 2 is only for m1 and.*exit 2$/s],
-    ['1 m1 todo=', /STOP: todo is not a NAME=VALUE.*exit 2$/s],
+    ['1 m1 only=', /STOP: only is not a NAME=VALUE.*exit 2$/s],
     ['1 m1', /STOP: no input shows.*dir=<DATA-DIR>: its data directory.*exit 1$/s],
     ['1 m1 dir=', /STOP: no input shows.*exit 1$/s],
     ['2 m1 dir=.', /^Step 2: Work\.\nSTOP: the next step on m1 is 1, not 2.*exit 1$/s],
@@ -85,6 +90,46 @@ describe.runIf(process.platform === 'linux')('the script', () => {
     expect(run(['2', 'm1', 'by_hand=done'], {ETCDCTL_PASSWORD: 'secret'})).toContain(',root:secret,');
     const files = readdirSync(cwd, {recursive: true, withFileTypes: true}).filter((one) => one.isFile());
     expect(files.map((one) => readFileSync(join(one.parentPath, one.name))).join()).not.toContain('secret');
+  });
+
+  test('a step changes nothing outside the state that it starts from, and is done only in the one that it leaves', () => {
+    const states = {from: [['has_tools', './before']], leaves: [['has_tools', './after']]};
+    const {cwd, run} = machine({commands: ['touch hit'], ...states});
+    const make = (name) => writeFileSync(join(cwd, name), '', {mode: 0o755});
+    run(['1', 'm1', 'dir=.']);
+    expect(run(['2', 'm1', 'by_hand=done'])).toMatch(/^Step 2: Work.\nSTOP: .\/before is not.*exit 1$/s);
+    expect(readdirSync(cwd)).not.toContain('hit');
+    make('before');
+    expect(run(['2', 'm1', 'by_hand=done'])).toMatch(/STOP: .\/after is not.*step 2 has not ended.*exit 1$/s);
+    make('after');
+    expect(run(['2', 'm1', 'by_hand=done'])).toMatch(/Step 2 is done.*exit 0$/s);
+  });
+
+  test('shows the functions that a step calls', () => {
+    const shown = machine({commands: ['private_folder new', 'can_move_leader']}).run(['show', '2', 'm1']);
+    expect(shown).toMatch(/^ {2}\| private_folder\(\) .*mkdir.*\n {2}\| can_move_leader\(\) \{\n.*etcdctl version/m);
+  });
+
+  test('refuses a second step on the machine while one runs', () => {
+    const {run} = machine({commands: ['bash "$0" 1 m1']});
+    run(['1', 'm1', 'dir=.']);
+    expect(run(['2', 'm1', 'by_hand=done'])).toContain('STOP: another step runs on m1');
+    expect(run(['1', 'm1'])).toMatch(/exit 0$/);
+  });
+
+  test('without a cluster, next leads from machine to machine, from wherever it begins', () => {
+    const {run} = machine({due: {scope: 'offline'}, commands: ['echo "works on $name"']});
+    const next = (...words) => run(['next', ...words, 'dir=.', 'by_hand=done']);
+    expect(next('m2')).toMatch(/Step 1 is done on m2.\nNext, on the machine of m1: bash steps.sh next m1 reached=1\n/);
+    expect(next('m1', 'reached=1')).toContain('next m2 reached=1\n');
+    expect(next('m2', 'reached=1')).toContain(`Next, on the machine of ${ODD}:`);
+    // Work by hand is confirmed only after it was shown.
+    expect(next(ODD, 'reached=1')).toContain('STOP: this step needs the work above');
+    expect(next(ODD)).toMatch(/works on it's.*next m1 reached=2\n/s);
+    expect(next('m2', 'reached=2')).toContain('Next, on the machine of it');
+    next('m1', 'reached=2');
+    expect(next('m1')).toMatch(/works on m1.*All steps are done, on all machines.\nexit 0$/s);
+    expect(next('m1', 'reached=7')).toMatch(/STOP: reached=7 is not what next has printed.*exit 1$/s);
   });
 
   test('knows the releases of etcdctl that cannot move the leader', () => {

@@ -4,7 +4,8 @@ import {groupBy} from '../../base/group-by.ts';
 import {listed} from '../../reports/format.ts';
 import {type Script, wrappedLine} from '../../reports/upgrade/upgrade-page.ts';
 import {word} from './lines.ts';
-import {chainLines, fitsAnyMember, type Group, type Runbook, type Step, stepsIn} from './runbook.ts';
+import {type Group, type Step, stepsIn} from './parts.ts';
+import {chainLines, fitsAnyMember, type Runbook} from './runbook.ts';
 import {readFunctions} from './shell/functions.ts';
 import {paragraphLines, usageLines, wholeList} from './step-list.ts';
 import {assignmentLines, CONSENTS, isPlaceholder, MEANINGS, type Variables} from './variables.ts';
@@ -18,8 +19,6 @@ interface Placed {
   readonly functionName: string;
   readonly step: Step;
   readonly members: Group['members'];
-  /** The steps before it in its group. A number is mistyped more easily than a block is left out. */
-  readonly required: readonly string[];
   readonly before: readonly string[];
   readonly after: string[];
 }
@@ -34,14 +33,13 @@ function placedSteps({introduction, parts}: Runbook): Placed[] {
         paragraphs.push(group);
         continue;
       }
-      for (const [at, step] of group.steps.entries()) {
+      for (const step of group.steps) {
         const {number} = step;
         const count = withNumber(number).length;
         const functionName = `step_${number.replace('.', '_')}${count === 0 ? '' : `_variant_${count + 1}`}`;
         const headline = `Step ${number}: ${step.title ?? title}.`;
         const before = [headline, ...(number === '1' ? introduction : []), ...paragraphs.splice(0)];
-        const required = group.steps.slice(0, at).map((one) => one.number);
-        placed.push({functionName, step, members: group.members, required, before, after: []});
+        placed.push({functionName, step, members: group.members, before, after: []});
       }
     }
     for (const {after} of withNumber(placed.at(-1)?.step.number)) after.push(...paragraphs);
@@ -87,10 +85,9 @@ function stepChoice(placed: readonly Placed[]): string[] {
   const cases = [...groupBy(placed, ({step}) => step.number)].flatMap(([number, variants]) => {
     const names = variants.flatMap(({members = []}) => members);
     const refusal = `${number}/*) stop ${word(`step ${number} is only for ${listed(names)}.`)} ;;`;
-    const chosen = variants.map(({functionName, step, members, required}) => {
-      const order = required.length === 0 ? {} : {todo: `"$todo ${required.join(' ')}"`};
+    const chosen = variants.map(({functionName, step, members}) => {
       const patterns = (members?.map(word) ?? ['*']).map((name) => `${number}/${name}`);
-      return `${patterns.join(' | ')}) ${assigned({chosen: functionName, ...order, ...step.variables}).join(' ')} ;;`;
+      return `${patterns.join(' | ')}) ${assigned({chosen: functionName, ...step.variables}).join(' ')} ;;`;
     });
     return names.length === 0 ? chosen : [...chosen, refusal];
   });
@@ -129,9 +126,9 @@ function argumentLines({variables, members, parts, hasPassword}: Runbook): strin
 function nextLines({next}: Runbook): string[] {
   if (next === undefined)
     return defined('run_next', [
-      `stop 'these steps have no command next.' "For their numbers, run: bash $0" || return 2`,
+      `stop 'next does not go back, and cannot follow a member to a new machine.' "For the steps, run: bash $0" || return 2`,
     ]);
-  return ['route=(', ...indented(next.route.map(word)), ')', ...next.definitions];
+  return [...next];
 }
 
 const linesOfFile = (file: string): string[] =>

@@ -4,7 +4,8 @@ import {printable} from '../../base/printable.ts';
 import {listed} from '../../reports/format.ts';
 import {wrapped} from '../../reports/wrap.ts';
 import {word} from './lines.ts';
-import {type Group, groupsOf, type Part, type Runbook, stepsIn} from './runbook.ts';
+import {type Group, groupsOf, type Part, stepsIn} from './parts.ts';
+import type {Runbook} from './runbook.ts';
 
 const INDENT = '     ';
 

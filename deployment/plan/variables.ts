@@ -30,6 +30,7 @@ export const MEANINGS: Readonly<Record<string, string>> = {
   http: 'the URLs of --listen-client-http-urls that this machine can reach, with commas',
   backup: 'the file of the backup, if you have one of your own',
   saved_keys: 'the file with the saved keys',
+  reached: 'the step that the command next has reached on the machine before',
   new_name: 'the name of the new member',
   new_peer: 'the peer URL of the new member',
   new_client: 'the client URL of the new member',

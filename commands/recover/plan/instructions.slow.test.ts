@@ -181,7 +181,7 @@ describe.runIf(process.platform === 'linux')('a restore', () => {
 
   test("shows the member's last error while it waits", () => {
     const {output} = follow(machine(), [...ALL, 5]);
-    expect(output).toMatch(/Waiting for .* to start.*permission denied.*STOP: waited 5 minutes/s);
+    expect(output).toMatch(/Waiting for .* Not yet: is_running.*permission denied.*STOP: waited 5 minutes/s);
   });
 });
 
@@ -280,7 +280,7 @@ describe.runIf(process.platform === 'linux')('a member that is replaced', () => 
 
   test('is not stopped while the others do not serve', () => {
     const {output, calls} = paste(answer, wiped, [[1, numberOf('Stop m3')]], 'm3');
-    expect([output, calls]).toEqual([expect.stringContaining('Waiting for the cluster to serve'), '']);
+    expect([output, calls]).toEqual([expect.stringContaining('starts from. http://m1:2379 does not answer'), '']);
   });
 
   test('joins only after its removal, and loses its files only until it has joined', () => {

@@ -3,8 +3,9 @@
 import {printable} from '../../../base/printable.ts';
 import type {Machine} from '../../../deployment/examination/stored/members.ts';
 import {byHand} from '../../../deployment/plan/lines.ts';
+import type {Group, Part} from '../../../deployment/plan/parts.ts';
 import {pastedParts} from '../../../deployment/plan/pasted.ts';
-import type {Group, Part, Runbook} from '../../../deployment/plan/runbook.ts';
+import type {Runbook} from '../../../deployment/plan/runbook.ts';
 import {listed} from '../../../reports/format.ts';
 import type {RecoveryAnswer} from '../../../reports/recover/recovery-answer.ts';
 import {isOn} from '../../../server-core/release/ledger/change.ts';
@@ -29,9 +30,10 @@ const CACHES = {
 
 const SAVED_KEYS = `The keys that this recovery has dropped are saved on the machine where etcdsim ran, in the file that its answer names. Give it to the application's owner. The last, optional step puts them back.`;
 
-function groupOf({machines, byHand: hands = [], commands}: Block, number: number): Group {
+function groupOf({machines, byHand: hands = [], ...work}: Block, number: number): Group {
   const members = machines.map(({name}) => name);
-  return {where: `On ${listed(members)}`, members, steps: [{number: `${number}`, byHand: hands.map(byHand), commands}]};
+  const steps = [{number: `${number}`, byHand: hands.map(byHand), ...work}];
+  return {where: `On ${listed(members)}`, members, due: {scope: 'offline'}, steps};
 }
 
 function ofLeftOut({leftOut, release}: Outage): string[] {

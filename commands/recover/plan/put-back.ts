@@ -2,7 +2,7 @@
 
 import type {ByteString} from '../../../base/byte-string.ts';
 import {byHand, word} from '../../../deployment/plan/lines.ts';
-import type {Part} from '../../../deployment/plan/runbook.ts';
+import type {Part} from '../../../deployment/plan/parts.ts';
 import {counted} from '../../../reports/format.ts';
 import type {Deletion} from '../deletions.ts';
 

@@ -2,7 +2,8 @@
 
 import {hasMoved, type Machine} from '../../../deployment/examination/stored/members.ts';
 import {word} from '../../../deployment/plan/lines.ts';
-import {commandsIn, groupsOf, type Part, type Runbook, runbookOf, stepsIn} from '../../../deployment/plan/runbook.ts';
+import {type Part, stepsIn} from '../../../deployment/plan/parts.ts';
+import {commandsIn, type Runbook, runbookOf} from '../../../deployment/plan/runbook.ts';
 import type {Functions} from '../../../deployment/plan/shell/functions.ts';
 import {managerFunctions} from '../../../deployment/plan/shell/manager-functions.ts';
 import {fileTool, restoreFunctions} from '../../../deployment/plan/shell/restore.ts';
@@ -20,12 +21,11 @@ import {SAVED_KEYS_FILE} from './put-back.ts';
 const idOf = ({input, foreign, listed: member}: Machine): string =>
   (input ?? foreign)?.log?.memberId ?? member?.id ?? '';
 
-function ownVariables(plan: Plan, machine: Machine, parts: readonly Part[]): Variables {
+function ownVariables(plan: Plan, machine: Machine): Variables {
   const {site, outage, id} = plan;
   const {name, peerUrls, clientUrls, config} = machine;
   // The file of one member says nothing about another machine.
   const common = outage.machines.some((one) => one.config !== undefined) ? undefined : site;
-  const groups = parts.flatMap(groupsOf).filter(({members}) => members?.includes(name));
   return {
     peer: word(peerUrls.join()),
     client: word(clientUrls[0] ?? ''),
@@ -33,7 +33,6 @@ function ownVariables(plan: Plan, machine: Machine, parts: readonly Part[]): Var
     owner: word(ownerOf(configOf(plan, machine)) ?? ''),
     id: word(idOf(machine)),
     mark: `'${id}-${outage.machines.indexOf(machine) + 1}'`,
-    todo: word(groups.flatMap(({steps}) => steps.map(({number}) => number)).join(' ')),
     ...examinedVariables(outage, machine),
   };
 }
@@ -95,7 +94,7 @@ export function withSetUp(plan: Plan, parts: readonly Part[]): Runbook {
       command: 'recover',
       introduction: introduction(plan, commandsIn(stepsIn(parts))),
       variables,
-      members: machines.map((machine) => ({name: machine.name, variables: ownVariables(plan, machine, parts)})),
+      members: machines.map((machine) => ({name: machine.name, variables: ownVariables(plan, machine)})),
       hasPassword: site.hasAuth === true,
       parts,
     },

@@ -12,6 +12,7 @@ import {linesOf} from '../../../deployment/plan/manager.ts';
 import {writtenIn} from '../../../deployment/plan/setting-words.ts';
 import {showsSettings} from '../../../deployment/plan/shell/manager-functions.ts';
 import {fileTool, restoreCommand} from '../../../deployment/plan/shell/restore.ts';
+import type {State} from '../../../deployment/plan/states.ts';
 import {listed} from '../../../reports/format.ts';
 import {minorOf} from '../../../server-core/release/release.ts';
 import type {Cleaning, Forced, ListedPeer, RecoveryStep, Repair, Source} from '../steps.ts';
@@ -22,7 +23,9 @@ import {configOf, type Plan} from './plan.ts';
 
 interface Work {
   readonly byHand?: readonly string[];
+  readonly from?: readonly State[];
   readonly commands: readonly Command[];
+  readonly leaves?: readonly State[];
 }
 
 /** A step on the machines that have the same work. */
@@ -37,12 +40,17 @@ export interface PrintedStep {
 
 type Of<Kind> = Extract<RecoveryStep, {readonly kind: Kind}>;
 
+const STOPPED: readonly State[] = [['is_stopped']];
+const SERVING: readonly State[] = [['answers']];
+const WITH_NEW_DATA: readonly State[] = [['has_new_data']];
 const COPY = 'copy_to "$PWD/etcd-copy-$mark"';
 
 const namesOf = (machines: readonly Machine[]): string => listed(machines.map(({name}) => name));
 const urlsOf = (machines: readonly Machine[]): string => word(machines.map(({clientUrls}) => clientUrls[0]).join());
 const clusterText = (members: readonly ListedPeer[]): string =>
   members.flatMap(({name, peerUrls}) => peerUrls.map((url) => `${name}=${url}`)).join();
+const peerWordsOf = (members: readonly Pick<ListedPeer, 'peerUrls'>[]): string[] =>
+  [...new Set(members.flatMap(({peerUrls}) => peerUrls))].filter((url) => /^https?:/.test(url)).map(word);
 const cleaningFunctions = ({freesSpace, disarms}: Cleaning): string[] => [
   ...(disarms ? ['disarm'] : []),
   ...(freesSpace ? ['free_space'] : []),
@@ -85,13 +93,23 @@ export class StepLines {
   }
 
   /** On the first machine that has steps left. */
-  private onFirst(title: string, commands: readonly Command[]): PrintedStep {
-    return {title, blocks: [{machines: this.running.slice(this.checkedCount).slice(0, 1), commands}]};
+  private onFirst(title: string, work: Work): PrintedStep {
+    return {title, blocks: [{machines: this.running.slice(this.checkedCount).slice(0, 1), ...work}]};
   }
 
   /** Those that were started serve, so they are a quorum without any other member. */
-  private untilServing(): Command {
-    return ["within 'the cluster to serve' all_answer", urlsOf(this.running)];
+  private serving(): State[] {
+    return this.running.length === 0 ? [] : [['all_answer', urlsOf(this.running)]];
+  }
+
+  /** Those that an earlier step has stopped, and that have their start after `machines`. A StatefulSet starts all at once. */
+  private stillDown(machines: readonly Machine[]): State[] {
+    const {outage, site, stopsAll} = this.plan;
+    const others = (stopsAll ? outage.machines : [...this.stopped]).filter(
+      (one) => !machines.includes(one) && !this.running.includes(one),
+    );
+    const urls = peerWordsOf(others);
+    return site.manager.kind === 'stateful-set' || urls.length === 0 ? [] : [['stay_down', ...urls]];
   }
 
   private of(step: RecoveryStep): PrintedStep[] {
@@ -104,11 +122,12 @@ export class StepLines {
         for (const machine of machines) this.stopped.add(machine);
         // A member of another history can serve in a cluster of its own.
         const consentOf = ({foreign}: Machine): string[] => (foreign === undefined ? [] : ['may_stop']);
-        const waiting = this.running.length === 0 ? [] : [this.untilServing()];
-        const when = waiting.length === 0 ? 'which would make the others exit' : 'once the others serve';
+        const when = this.running.length === 0 ? 'which would make the others exit' : 'once the others serve';
         return [
           stepOn(`Stop ${namesOf(machines)}, ${when}`, machines, (machine) => ({
-            commands: [...waiting, 'is_not_newer', ...consentOf(machine), 'stop_member', 'make_folders'],
+            from: this.serving(),
+            commands: ['is_not_newer', ...consentOf(machine), 'stop_member', 'make_folders'],
+            leaves: STOPPED,
           })),
         ];
       }
@@ -119,11 +138,15 @@ export class StepLines {
       case 'update-member': {
         const urls = word(this.machine(step.member).peerUrls.join());
         const update = ["within 'the new address' etcdctl member update", step.id, `--peer-urls ${urls}`];
-        return [this.onFirst(`Give ${step.member} its new address`, [update])];
+        return [this.onFirst(`Give ${step.member} its new address`, {commands: [update]})];
       }
       case 'remove-member': {
-        const commands = [this.untilServing(), `within 'the removal' remove_member ${step.id}`];
-        return [this.onFirst(`Remove ${step.name} from the list of members`, commands)];
+        const work: Work = {
+          from: this.serving(),
+          commands: [`within 'the removal' remove_member ${step.id}`],
+          leaves: [['is_removed', '"$client"', step.id]],
+        };
+        return [this.onFirst(`Remove ${step.name} from the list of members`, work)];
       }
       case 'clean':
         return this.clean(step.cleaning);
@@ -155,7 +178,7 @@ export class StepLines {
       ...(this.plan.savesV2Keys ? ['put_v2_keys'] : []),
       ["within 'the members to agree' agree", urlsOf(this.running)],
     ];
-    return {title: `Check that the cluster ${what}`, blocks: [{machines, commands}]};
+    return {title: `Check that the cluster ${what}`, blocks: [{machines, commands, leaves: SERVING}]};
   }
 
   /** Those that can have the release which does not fit the data. */
@@ -183,12 +206,15 @@ export class StepLines {
     const saving = this.plan.savesV2Keys ? ['save_v2_keys'] : [];
     return stepOn('Stop the members, and copy every directory', this.plan.outage.machines, (machine) => {
       const comparison = comparisonOn(this.plan, machine);
-      return {commands: [comparison, consent, ...saving, 'stop_member', comparison, COPY, 'make_folders']};
+      return {
+        commands: [comparison, consent, ...saving, 'stop_member', comparison, COPY, 'make_folders'],
+        leaves: STOPPED,
+      };
     });
   }
 
   /** The file that was examined, because the one on its machine may have changed since. */
-  private given(path: string | undefined, withChecksum: boolean): Required<Work> {
+  private given(path: string | undefined, withChecksum: boolean): Required<Pick<Work, 'byHand' | 'commands'>> {
     const {outage} = this.plan;
     const input = outage.history.find((one) => one.path === path);
     if (input === undefined) return {byHand: [], commands: []};
@@ -223,7 +249,10 @@ export class StepLines {
       ...this.repairCommands(repair, '$dir', '$work/old'),
       'chown -R "$owner" "$dir/member/"',
     ];
-    return {title: `Make ${member} replay its WAL`, blocks: [{machines: [this.machine(member)], byHand, commands}]};
+    return {
+      title: `Make ${member} replay its WAL`,
+      blocks: [{machines: [this.machine(member)], byHand, commands, leaves: STOPPED}],
+    };
   }
 
   private settingsChecks(machine: Machine, ...more: readonly string[]): string[] {
@@ -257,12 +286,12 @@ export class StepLines {
   private start(machines: readonly Machine[]): PrintedStep {
     const {stopsAll, site} = this.plan;
     // Otherwise, members with older logs could elect one of themselves.
-    const before = this.running.length === 0 ? [] : [this.untilServing()];
+    const from = [...this.serving(), ...this.stillDown(machines)];
     // It may be behind because its disk was put back, which a leader that has kept running does not expect.
     const waiting =
-      before.length === 0 || stopsAll
-        ? 'within "$name to start" is_running'
-        : ['within "$name to serve" serves_or_moves_leader', urlsOf(this.running)];
+      this.running.length === 0 || stopsAll
+        ? []
+        : [['within "$name to serve" serves_or_moves_leader', urlsOf(this.running)]];
     const isStatefulSet = site.manager.kind === 'stateful-set';
     const title = `Start ${namesOf(machines)}${stopsAll ? '' : `, unless ${machines.length === 1 ? 'it runs' : 'they run'}`}`;
     const step = stepOn(title, machines, (machine) => {
@@ -272,7 +301,9 @@ export class StepLines {
       const isKnown = isStatefulSet || config?.unread.every(({flag}) => flag !== undefined) === true;
       return {
         byHand: [...changes, ...(isKnown ? [] : ['make sure that its configuration has no force-new-cluster'])],
-        commands: [...this.settingsChecks(machine), ...before, isChanged ? 'start_changed' : 'start_member', waiting],
+        from,
+        commands: [...this.settingsChecks(machine), isChanged ? 'start_changed' : 'start_member', ...waiting],
+        leaves: [['is_running']],
       };
     });
     this.running.push(...machines);
@@ -289,7 +320,7 @@ export class StepLines {
     };
     const commands = cleaningFunctions(cleaning).map((name) => ['on_url', urlsOf(this.running), name]);
     const title = cleaning.freesSpace ? 'Compact, defragment, and disarm the alarm' : 'Disarm the alarm';
-    return [...(needsCopy ? [copy] : []), this.onFirst(title, [this.untilServing(), ...commands])];
+    return [...(needsCopy ? [copy] : []), this.onFirst(title, {from: this.serving(), commands})];
   }
 
   private join({member, others, asLearner}: Of<'join'>): PrintedStep {
@@ -306,23 +337,23 @@ export class StepLines {
     const old = steps.some((step) => step.kind === 'remove-member') ? machine.listed?.id : undefined;
     const commands = [
       ...this.settingsChecks(machine, 'is_set_to_join'),
-      this.untilServing(),
-      ...(old === undefined ? [] : [['on_url', urls, `within 'the removal' is_removed ${old}`]]),
       ['join_cluster', urls, ...(asLearner ? ['--learner'] : [])],
       ['within "$name to join" has_joined', urls],
       ...(asLearner ? [['on_url', urls, 'within "$name to catch up" promote']] : []),
-      'within "$name to serve" answers',
     ];
+    const from: State[] = [...this.serving(), ...(old === undefined ? [] : [['is_removed', urls, old] as const])];
     this.running.push(machine);
-    return {title: `Add ${member} again, without its files`, blocks: [{machines: [machine], byHand, commands}]};
+    return {
+      title: `Add ${member} again, without its files`,
+      blocks: [{machines: [machine], byHand, from, commands, leaves: SERVING}],
+    };
   }
 
   /** A member of the old cluster that still runs would take writes that are then lost. A StatefulSet has stopped all. */
-  private closedChecks(): Command[] {
+  private closed(): State[] {
     const {outage, site} = this.plan;
-    const urls = [...outage.machines, ...outage.listed].flatMap(({peerUrls}) => peerUrls);
-    const known = new Set(urls.filter((url) => /^https?:/.test(url)).map(word));
-    return site.manager.kind === 'stateful-set' || known.size === 0 ? [] : [['are_closed', ...known]];
+    const urls = peerWordsOf([...outage.machines, ...outage.listed]);
+    return site.manager.kind === 'stateful-set' || urls.length === 0 ? [] : [['are_closed', ...urls]];
   }
 
   /** They fill $part/data, and run the temporary member there. */
@@ -344,19 +375,18 @@ export class StepLines {
     };
     const commands = [
       ...checks,
-      ...this.closedChecks(),
       `part=$(mktemp -d "${folder}-XXXX")`,
       ...filling(),
       [`run_alone --force-new-cluster=${source.kind === 'force'}`, ...afterStart].join(' '),
     ];
-    return {byHand, commands};
+    return {byHand, from: this.closed(), commands};
   }
 
   private runAlone({source, cleaning}: Of<'run-alone'>): PrintedStep {
     const machines = [must(aloneOn(this.plan), 'the temporary member has a machine')];
-    const {byHand = [], commands} = this.aloneWork(source, '$PWD/etcd-alone', [...cleaningFunctions(cleaning), 'save']);
+    const work = this.aloneWork(source, '$PWD/etcd-alone', [...cleaningFunctions(cleaning), 'save']);
     const title = 'Run a temporary member on a copy, and save its data';
-    return {title, blocks: [{machines, byHand, commands: [`saved=$PWD/${this.savedFile()}`, ...commands]}]};
+    return {title, blocks: [{machines, ...work, commands: [`saved=$PWD/${this.savedFile()}`, ...work.commands]}]};
   }
 
   private savedFile(): string {
@@ -366,14 +396,17 @@ export class StepLines {
   /** The flag is never in a configuration, where it would act again at each start. */
   private forceInPlace(source: Forced): PrintedStep[] {
     const machines = [this.machine(source.member)];
-    const {byHand = [], commands} = this.aloneWork(source, '$work/part', []);
+    const work = this.aloneWork(source, '$work/part', []);
     const keep = 'once prepared move_file "$part/data" "$work/new"';
     return [
       {
         title: `Force a copy of ${source.member} to be a cluster of one`,
-        blocks: [{machines, byHand, commands: [...commands, keep]}],
+        blocks: [{machines, ...work, commands: [...work.commands, keep]}],
       },
-      {title: 'Put that copy in place, and keep the old files', blocks: [{machines, commands: ['swap_in']}]},
+      {
+        title: 'Put that copy in place, and keep the old files',
+        blocks: [{machines, commands: ['swap_in'], leaves: WITH_NEW_DATA}],
+      },
     ];
   }
 
@@ -388,7 +421,6 @@ export class StepLines {
     const initialCluster = word(clusterText(machines));
     const skipsHashCheck = file?.skipsHashCheck === true;
     const commands = [
-      ...this.closedChecks(),
       ...this.given(file?.path, true).commands,
       restoreCommand({file: word(name), initialCluster, token, bump, skipsHashCheck}),
     ];
@@ -398,7 +430,9 @@ export class StepLines {
         from === undefined || from === machine
           ? []
           : [`copy ${name} from the shell of ${from.name} to the folder of this shell`],
+      from: this.closed(),
       commands,
+      leaves: WITH_NEW_DATA,
     }));
   }
 }

@@ -15,9 +15,6 @@ export const listCheck = (needsUrls: boolean): string =>
 export const releaseCheck = (release: string, prefix = ''): string =>
   `within 'the member to answer' ${prefix}runs_release ${versionOf(release)}`;
 
-export const clusterVersionCheck = (version: string): string =>
-  `within 'the cluster version' has_cluster_version ${minorOf(version)}`;
-
 /** HashKV exists from 3.3 on. */
 export const comparison = (release: string): string[] => [
   "within 'all members to answer' others_serve",
@@ -35,13 +32,16 @@ export function clusterCommands(step: ClusterStep): Item[] {
     case 'check-members':
       return [listCheck(true)];
     case 'check-cluster-version':
-      return [clusterVersionCheck(step.version)];
+      return [{leaves: ['has_cluster_version', minorOf(step.version)]}];
     case 'downgrade':
       // The job of an earlier downgrade ends some seconds after its last member.
       return [`within 'the downgrade' downgrade ${step.action} ${step.target}`];
     case 'check-storage-version':
       // A member that is replaced earlier does not start.
-      return [`within 'the storage version' on_each has_storage_version ${step.target}`];
+      return [
+        `within 'the storage version' on_each has_storage_version ${step.target}`,
+        {leaves: ['is_downgrading', step.target]},
+      ];
     case 'wait':
       return [`sleep ${step.seconds}`];
     case 'write':

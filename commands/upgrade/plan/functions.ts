@@ -7,22 +7,13 @@ import {fileTool} from '../../../deployment/plan/shell/restore.ts';
 export const BACKUP = 'backup-$plan.db';
 export const BACKUP_MEMBERS = 'backup-$plan.members';
 
-const FILES = [
-  'member',
-  'cluster',
-  'leader',
-  'comparison',
-  'versions',
-  'replacing',
-  'v2-keys',
-  'lock',
-  'backup',
-  'next',
-];
+const FILES = ['member', 'cluster', 'leader', 'comparison', 'versions', 'replacing', 'v2-keys', 'lock', 'backup'];
+/** They take the place of next-offline.sh. */
+const WITH_CLUSTER = ['reports', 'next-reported'];
 
-/** `release`: that of the tool which restores the backup. */
-export const upgradeFunctions = (release: string): Functions =>
+/** `release`: that of the tool which restores the backup. `isOffline`: the steps have no cluster to report to. */
+export const upgradeFunctions = (release: string, isOffline: boolean): Functions =>
   readFunctions(
-    FILES.map((name) => `upgrade/${name}.sh`),
+    [...FILES, ...(isOffline ? [] : WITH_CLUSTER)].map((name) => `upgrade/${name}.sh`),
     {PROBE_KEY, FILE_TOOL: fileTool(release)},
   );

@@ -17,8 +17,10 @@ import {flagChange} from '../words.ts';
 import {type Item, itemsOf} from './numbered.ts';
 
 const MAY_RESTART = 'may_restart';
-/** After the stop, and again after the start, because a cluster of two has no quorum in between. */
-export const UNLOCK = 'unlock';
+const UNLOCK = 'unlock';
+/** It also unlocks, because a cluster of two has no quorum after the stop. */
+export const END_TURN = 'end_turn';
+const STOPPED: Item = {leaves: ['is_stopped']};
 /** After the margin of a diff, and before a comma. */
 const PATHS_WIDTH = WIDTH - '    #   @@ ,'.length;
 
@@ -56,12 +58,12 @@ export class MachineLines {
 
   /** `guard`: the command that succeeds once the cluster can do without this member. */
   stop(guard = MAY_RESTART): Item[] {
-    return this.isStatefulSet ? ['set_on_delete'] : [guard, 'stop_member', UNLOCK];
+    return this.isStatefulSet ? ['set_on_delete'] : [guard, 'stop_member', UNLOCK, STOPPED];
   }
 
   /** Of a member that was removed. A StatefulSet would stop all. */
   stopForGood(): Item[] {
-    return this.isStatefulSet ? [] : ['stop_member'];
+    return this.isStatefulSet ? [] : ['stop_member', STOPPED];
   }
 
   start(): Item[] {
@@ -88,17 +90,11 @@ export class MachineLines {
     return [...words, ...this.diffLines(this.files, earlier)];
   }
 
-  /** Restarts a member with an earlier release. `changes`: from `undo`. `checks`: whether that is still possible. */
-  returnTo(release: string, changes: readonly PlanLine[], checks: readonly Item[]): Item[] {
+  /** Restarts a member with an earlier release. `changes`: from `undo`. */
+  returnTo(release: string, changes: readonly PlanLine[]): Item[] {
     const back = itemsOf(this.putBack?.(release) ?? [byHand(this.manager.replace(release)), ...changes]);
     const guard = 'may_roll_back';
-    return [
-      ...checks,
-      ...this.stop(guard),
-      ...back,
-      ...(this.isStatefulSet ? checks : []),
-      ...this.startChanged(guard),
-    ];
+    return [...this.stop(guard), ...back, ...this.startChanged(guard)];
   }
 
   /** The new machine has the release from its beginning. */

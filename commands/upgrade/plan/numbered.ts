@@ -2,12 +2,21 @@
 
 import {assert} from '../../../base/assert.ts';
 import type {Command} from '../../../deployment/plan/lines.ts';
-import type {Heading, Part, Step} from '../../../deployment/plan/runbook.ts';
+import type {Heading, Part, Step} from '../../../deployment/plan/parts.ts';
+import type {State} from '../../../deployment/plan/states.ts';
 import type {Variables} from '../../../deployment/plan/variables.ts';
 import {listed} from '../../../reports/format.ts';
 import type {PlanLine} from '../../../reports/upgrade/upgrade-page.ts';
 
-export type Item = Command | PlanLine | Heading | {readonly variables: Variables};
+/** Each of its steps starts from these states. */
+export interface HeadingItem extends Heading {
+  readonly states?: readonly State[];
+}
+
+/** Of the step that has the commands around it. */
+type StateItem = {readonly from: State} | {readonly leaves: State};
+
+export type Item = Command | PlanLine | HeadingItem | StateItem | {readonly variables: Variables};
 
 /** A part before it has its number. */
 export interface Draft extends Omit<Part, 'contents'> {
@@ -17,6 +26,8 @@ export interface Draft extends Omit<Part, 'contents'> {
 interface Work {
   readonly byHand: PlanLine[];
   readonly commands: Command[];
+  readonly from: State[];
+  leaves: State[];
   variables: Variables;
 }
 
@@ -27,10 +38,10 @@ export const heading = (where: string, members?: readonly string[]): Heading => 
 
 export const onOne = (where = 'On one machine'): Heading => ({where, due: {scope: 'one'}});
 
-/** `members`: half-way through a change, those that are left. `next` knows nothing about the others. */
+/** `members`: half-way through a change, those that are left. */
 export const onEach = (members?: readonly string[]): Heading => ({
   ...heading("On each member's machine", members),
-  due: members === undefined ? {scope: 'each'} : undefined,
+  due: {scope: 'each'},
 });
 
 /** What the list of steps says about a step with such a command. */
@@ -61,6 +72,14 @@ function titleOf({byHand, commands}: Work): string {
 }
 
 const isCommand = (item: Item): item is Command => typeof item === 'string' || Array.isArray(item);
+const isState = (item: Item): item is StateItem => !isCommand(item) && ('from' in item || 'leaves' in item);
+export const isHeading = (item: Item): item is HeadingItem => !isCommand(item) && 'where' in item;
+
+/** A step that stops its member and starts it again leaves only the later state. */
+function addState(work: Work, item: StateItem): void {
+  if ('from' in item) work.from.push(item.from);
+  else work.leaves = [...work.leaves.filter(([name]) => name !== 'is_stopped'), item.leaves];
+}
 
 /** A manager's command can have alternatives, which must not catch the failure of a command before it. */
 export const itemsOf = (lines: readonly PlanLine[]): Item[] =>
@@ -68,19 +87,20 @@ export const itemsOf = (lines: readonly PlanLine[]): Item[] =>
 
 /** A step is work by hand and the commands after it. The only step of part 3 is step 3, and several are 3.1, 3.2 and so on. */
 export function numbered({items, ...part}: Draft, number: number): Part {
-  const contents: (string | (Heading & {readonly steps: Work[]}))[] = [];
+  const contents: (string | (HeadingItem & {readonly steps: Work[]}))[] = [];
   const workFor = (item: Item): Work => {
     const group = contents.at(-1);
     assert(typeof group === 'object', 'a step has a heading');
     const last = group.steps.at(-1);
-    if (last !== undefined && (isCommand(item) || last.commands.length === 0)) return last;
-    const work: Work = {byHand: [], commands: [], variables: {}};
+    if (last !== undefined && (isCommand(item) || isState(item) || last.commands.length === 0)) return last;
+    const work: Work = {byHand: [], commands: [], from: [...(group.states ?? [])], leaves: [], variables: {}};
     group.steps.push(work);
     return work;
   };
   for (const item of items) {
     if (isCommand(item)) workFor(item).commands.push(item);
-    else if ('where' in item) contents.push({...item, steps: []});
+    else if (isState(item)) addState(workFor(item), item);
+    else if (isHeading(item)) contents.push({...item, steps: []});
     else if ('variables' in item) workFor(item).variables = item.variables;
     else if (item.kind === 'prose') contents.push(item.text);
     else workFor(item).byHand.push(item);

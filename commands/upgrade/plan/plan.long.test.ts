@@ -45,7 +45,7 @@ async function clusterFor(route, {size = 1, by = 'in-place', hasHttpUrl = false}
   await pods.enableAuth(BINARIES.get(first));
   const real = BINARIES.get(by === 'restoring' ? route[1].release : first);
   // Step 1 asks for an etcdutl that can check the v2 store, and only a later patch of 3.5 has one.
-  const etcdutl = `#!/bin/sh\n[ "$*" = 'check --help' ] && echo v2store || exec '${real}/etcdutl' "$@"\n`;
+  const etcdutl = `#!/bin/sh\n[ "$1" = check ] && echo v2store || exec '${real}/etcdutl' "$@"\n`;
   if (first === '3.5.16') writeFileSync(join(folder, 'etcdutl'), etcdutl, {mode: 0o755});
   const tools = `${folder}:${real}`;
   const operatorFor = (text, halfWay) => {
@@ -73,13 +73,14 @@ describe.runIf(HAS_BINARIES).concurrent('one static pod', () => {
     for (const part of [1, 2, 3, 4, 5]) output += await operator.follow(part);
     await expect(operator.follow(6)).rejects.toThrow('STOP: too late: the cluster version is 3.5');
     // The upgrade has written keys.
-    for (const step of ['7.1', '7.2'])
-      await expect(operator.run(machine, `${step} failed=leave`)).rejects.toThrow(
-        /STOP: the backup has revision 2, and cp1 has \d\d.*discard_writes=yes/s,
-      );
+    const refusal = /STOP: the backup has revision \d, and cp1 has \d\d.*discard_writes=yes/s;
+    for (const step of ['7.1', '7.2']) {
+      await expect(operator.run(machine, step)).rejects.toThrow(refusal);
+      if (step === '7.1') await operator.run(machine, '7.1 discard_writes=yes');
+    }
     expect(isParked(machine)).toBe(false);
-    await operator.call(machine, 'stop_member');
-    await expect(operator.run(machine, '7.3 failed=leave')).rejects.toThrow('STOP: the backup has revision 2');
+    await operator.run(machine, '7.2 discard_writes=yes');
+    await expect(operator.run(machine, '7.3 failed=leave')).rejects.toThrow('STOP: the backup has revision');
     output += await operator.follow(7, 'discard_writes=yes');
     await operator.call(machine, 'etcdctl put after restore');
     expect(await operator.follow(7, 'discard_writes=yes')).toContain('already has this backup');
@@ -119,7 +120,7 @@ describe.runIf(HAS_BINARIES).concurrent('one static pod', () => {
       /STOP: named.db is not from the cluster whose data cp1 has.*other_cluster=yes/s,
     );
     await operator.run(machine, '5.1 other_cluster=yes discard_writes=yes');
-    await operator.run(machine, `5.1 backup=${saved}`);
+    await operator.run(machine, `5.1 backup=${saved} discard_writes=yes`);
     copyFileSync(join(machine.home, 'named.db'), join(machine.home, saved));
     await expect(operator.run(machine, '5.1')).rejects.toThrow('is not the file that was saved');
   });
@@ -132,7 +133,7 @@ describe.runIf(HAS_BINARIES).concurrent('one static pod', () => {
     for (const part of [1, 2]) await operator.follow(part);
     const lose = 'stop_member && mv data/member lost && start_member';
     await operator.call(machines[0], `${lose} && ETCDCTL_USER= within health healthy`);
-    await expect(operator.follow(3)).rejects.toThrow(/STOP: .* were \d+ \d+ 2, and are \d+ \d+ 1\./);
+    await expect(operator.follow(3)).rejects.toThrow(/STOP: .* were \d+ \d+ [2-9], and are \d+ \d+ 1\./);
   });
 
   test('the cluster version is read from --listen-client-http-urls, and step 1 rejects a URL for gRPC', async ({
@@ -153,7 +154,7 @@ describe.runIf(HAS_BINARIES).concurrent('one static pod', () => {
     const {operator, machines, close} = await clusterFor([{release: '3.5.16', emptiesV2: true}]);
     onTestFinished(close);
     const [machine] = machines;
-    for (const step of ['1', '3.1']) await operator.run(machine, step);
+    for (const step of ['1', '2.1', '2.2', '2.3', '3.1']) await operator.run(machine, step);
     operator.edit(machine, '3.2');
     await operator.run(machine, '3.2', {after: 'v2 set "/a b/c" kept'});
     for (const step of ['3.3', '3.4', '3.3']) await operator.run(machine, step);
@@ -171,8 +172,9 @@ describe.runIf(HAS_BINARIES).concurrent('one static pod', () => {
     for (const step of ['2.1', '2.2', '2.3']) await operator.run(machine, step);
     await expect(operator.run(machine, '2.4', {before: 'put_in_place() { exit 130; }'})).rejects.toThrow();
     expect(existsSync(join(machine.home, 'data/member'))).toBe(false);
-    await expect(operator.run(machine, '2.5 failed=leave')).rejects.toThrow('does not have the backup yet');
-    await operator.follow(2);
+    await expect(operator.run(machine, '2.5 failed=leave')).rejects.toThrow('the next step on cp1 is 2.4');
+    operator.edit(machine, '2.4');
+    expect(await operator.run(machine, 'next')).toMatch(/Step 2.4 is done.*Step 2.6 is done.*All steps are done/s);
     expect(await operator.call(machine, 'etcdctl get k')).toContain('k\nv');
     expect(machine.starts.map((start) => start.split(' ')[0])).toEqual(['3.5.16', '3.6.18']);
   });
@@ -208,6 +210,7 @@ describe.runIf(HAS_BINARIES).concurrent('three static pods on their way to 3.6',
     const route = [{release: '3.5.16'}, {release: '3.6.18'}];
     ({operator, operatorFor, machines, close} = await clusterFor(route, {size: 3}));
     for (const part of [1, 2]) await operator.follow(part);
+    for (const machine of machines) await operator.run(machine, '3.1');
   }, 300_000);
   afterAll(() => close());
 
@@ -249,7 +252,8 @@ describe.runIf(HAS_BINARIES).concurrent('three static pods on their way to 3.6',
     };
     replace(/precious/g, 'spoiled!');
     await expect(operator.run(machine, '2.1')).rejects.toThrow(/STOP: .* other hashes.*etcdsim recover/s);
-    await expect(operator.run(machine, '3.2')).rejects.toThrow('step 2.1 has not ended');
+    for (const one of [machine, other])
+      await expect(operator.run(one, '3.2 order=any')).rejects.toThrow('STOP: step 2.1 has not ended on cp1.');
     replace(/spoiled!/g, 'precious');
     const ahead = `revision_in() { cat >/dev/null; [ "$url" = ${other.client} ] && echo 9 || echo 5; }`;
     await expect(operator.run(machine, '2.1', {before: ahead})).rejects.toThrow(/STOP: .* revision 5, after .* had 9/);
@@ -264,8 +268,8 @@ describe.runIf(HAS_BINARIES).concurrent('three static pods on their way to 3.6',
   });
 
   test.sequential('a client that fails later stops no member, and shows no alarm as absent', async () => {
-    const before = 'etcdctl() { return 1; }; has_no_alarm || echo unknown';
-    await expect(operator.run(machines[0], '3.2', {before})).rejects.toThrow(/unknown.*STOP: etcdctl cannot talk/s);
+    const before = `${IMPATIENT}; etcdctl() { return 1; }; has_no_alarm || echo unknown`;
+    await expect(operator.run(machines[0], '3.2', {before})).rejects.toThrow(/unknown.*No member answers.*STOP/s);
     await expect(operator.run(machines[0], '3.3')).rejects.toThrow('STOP: the next step on cp1 is 3.2');
     expect(isUntouched(machines[0])).toBe(true);
   });
@@ -291,13 +295,20 @@ describe.runIf(HAS_BINARIES).concurrent('three static pods on their way to 3.6',
     const stop = '3.2 order=any';
     await operator.run(machine, stop);
     await expect(operator.run(machine, '3.3')).rejects.toThrow('runs "3.5.16", not 3.6.18');
+    // All members are healthy, so only the report of this machine keeps the next one waiting.
+    await operator.call(machine, 'within health on_each healthy');
+    await expect(operator.run(machines[1], stop, {before: IMPATIENT})).rejects.toThrow('The turn of cp1 has not ended');
+    expect(await operator.run(machines[1], 'next')).toContain('Next, on the machine of cp1');
     await operator.run(machine, stop);
     operator.edit(machine, '3.3');
     for (const step of [stop, '3.3', '3.3']) await operator.run(machine, step);
     expect(readFileSync(join(machine.home, `etcd.yaml.3.5.16.${operator.id}`), 'utf8')).toContain('etcd:3.5.16-0');
     const backup = readFileSync(join(machine.home, `backup-${operator.id}.db`));
     await operator.call(machine, 'etcdctl put later 1');
-    await operator.run(machine, '2.2');
+    await expect(operator.run(machine, '2.2')).rejects.toThrow(
+      /STOP: step 2.2 is for members that run 3.5, and .*3.6.18/,
+    );
+    await operator.call(machine, 'save_backup');
     expect(readFileSync(join(machine.home, `backup-${operator.id}.db`)).equals(backup)).toBe(true);
   });
 
@@ -305,7 +316,12 @@ describe.runIf(HAS_BINARIES).concurrent('three static pods on their way to 3.6',
     const [moved, next] = machines;
     const on = operatorFor(manifestOf(next), {way: 'on', members: ['cp2', 'cp3']});
     await expect(on.run(moved, '3.2')).rejects.toThrow('step 3.2 is only for cp2 and cp3');
-    for (const step of ['1', '2.1', '3.2 order=any']) await on.run(next, step);
+    for (const part of [1, 2]) await on.follow(part);
+    await on.run(next, '3.1');
+    await expect(on.run(next, '3.2 order=any')).rejects.toThrow('STOP: step 3.1 is not reported by cp3.');
+    expect(await on.run(next, 'next')).toContain('Next, on the machine of cp3');
+    await on.run(machines[2], '3.1');
+    await on.run(next, '3.2 order=any');
     on.edit(next, '3.3');
     await on.run(next, '3.3');
     const back = operatorFor(manifestOf(next), {way: 'back', members: ['cp2']});
@@ -326,7 +342,7 @@ describe.runIf(HAS_BINARIES).concurrent('three static pods on their way to 3.6',
     const [machine, other] = machines;
     for (const name of ['db', 'members'].map((end) => `backup-${operator.id}.${end}`))
       copyFileSync(join(machine.home, name), join(other.home, name));
-    await operator.run(other, '5.2 discard_writes=yes');
+    for (const step of ['5.1', '5.2']) await operator.run(other, `${step} discard_writes=yes`);
     await expect(operator.run(other, '5.3 discard_writes=yes')).rejects.toThrow('a member still runs at');
     expect(readdirSync(join(other.home, 'data'))).toEqual(['member']);
   });
@@ -365,7 +381,7 @@ describe.runIf(HAS_BINARIES)('the command next', () => {
     expect(machines.filter(({home}) => existsSync(join(home, `backup-${operator.id}.db`)))).toHaveLength(1);
     for (const machine of machines) expect((await next(operator, machine)).output).toContain('All steps are done');
     const keys = await operator.call(first, 'etcdctl get --prefix --keys-only etcdsim');
-    expect(keys.match(/^etcdsim-.*/gm)).toEqual([`etcdsim-upgrade-${operator.id}/all`]);
+    expect(keys.match(/^etcdsim-.*/gm)).toEqual([`etcdsim-upgrade-${operator.id}/~`]);
   }, 600_000);
 
   test.concurrent('asks for work by hand, also after by_hand=done, and stops after a rollback', async ({
@@ -381,18 +397,18 @@ describe.runIf(HAS_BINARIES)('the command next', () => {
     expect(machines.filter(isParked)).toEqual([]);
     await expect(operator.run(first, 'next order=any')).rejects.toThrow('STOP: this step needs the work above');
     expect([machines.filter(isParked), hasOldImage(first)]).toEqual([[first], true]);
-    // The comparison cannot end while the member is down, and must not keep it down.
-    await expect(operator.run(first, '2.1', {before: 'within() { false; }'})).rejects.toThrow('step 2.1 has not ended');
+    // The comparison cannot begin while the member is down, and must not keep it down.
+    await expect(operator.run(first, '2.1', {before: IMPATIENT})).rejects.toThrow(`${first.client} does not answer`);
     operator.edit(first, '3.2');
     expect(await operator.run(first, 'next')).toContain('Step 3.2 is done on cp1.');
     await operator.run(first, '3.1');
     expect((await next(operator, first)).output).toContain('Step 3.2 is done on cp1.');
 
-    await operator.run(first, '4.1');
-    operator.edit(first, '4.2');
-    await operator.run(first, '4.2');
+    await expect(operator.run(first, '4.1', {before: 'start_changed() { exit 130; }'})).rejects.toThrow();
     await expect(operator.run(first, 'next')).rejects.toThrow('STOP: step 4.1, which goes back, was begun on cp1.');
-    await expect(operator.run(second, 'next')).rejects.toThrow(/STOP: \S+ has done step 3.2, but runs "3.4.23"/);
+    await operator.run(first, '4.1');
+    for (const machine of [first, second])
+      await expect(operator.run(machine, 'next')).rejects.toThrow(/STOP: \S+ has done step 3.2, but runs "3.4.23"/);
     expect(machines.filter(isParked)).toEqual([]);
   }, 600_000);
 

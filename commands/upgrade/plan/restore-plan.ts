@@ -14,8 +14,6 @@ import {MachineLines, putBackOf} from './machine.ts';
 import {type Draft, heading, type Item, itemsOf, onEach, onOne} from './numbered.ts';
 import {NEW_URLS, releaseOfTool, WAL_MIB} from './set-up.ts';
 
-export const GOING_BACK = 'On a machine where a step has failed, set failed=leave.';
-
 const WITHOUT_PROBES = byHand(
   'unless podManagementPolicy is Parallel, remove the probes until all pods run: the first has no quorum',
 );
@@ -25,6 +23,7 @@ export function backupItems(release: string, site: Site): Item[] {
     prose('Not simulated, because it only reads: the backup. Keep a copy on another machine.'),
     onOne(),
     'save_backup',
+    {leaves: ['has_backup']},
     onEach(),
     "within 'its state' note_state",
     ...itemsOf(linesOf(site.manager).backUp?.(`${release}.backup`) ?? []),
@@ -52,12 +51,17 @@ function restoreItems({release, skipsHashCheck, files, changes, isReplaced}: Res
   const isStatefulSet = site.manager.kind === 'stateful-set';
   const options = {file: '"$backup"', initialCluster: '"$cluster"', token: 'restored', skipsHashCheck};
   const restore = restoreCommand({...options, bump: revisionBumpOf(release)});
-  // A member of the old cluster that still runs would take writes that are then lost. A StatefulSet has stopped all.
-  const closed = isStatefulSet ? [] : ['have_all_stopped &&'];
+  // A StatefulSet has stopped all.
+  const closed: Item[] = isStatefulSet ? [] : [{from: ['old_cluster_is_down']}];
   const tool = releaseOfTool(fileTool(release), release);
   const room = ['size=$(mib_of "$backup") &&', `has_room "$dir" $((size + ${WAL_MIB}))`];
   // A new machine is not among the members of the backup, and only stops.
   const ofRunning = (...words: string[]): Item[] => (isReplaced ? [words] : ['use_backup', unlessRestored(...words)]);
+  // With other machines, only the operator knows which of them a step is for.
+  const onAll = (where: string, scope: 'each' | 'offline' = 'offline'): Item => ({
+    where,
+    due: isReplaced ? undefined : {scope},
+  });
   const ofBackup = `For each member${isReplaced ? ' of the backup, on its old machine' : ''}`;
   return [
     ...(isReplaced
@@ -69,28 +73,30 @@ function restoreItems({release, skipsHashCheck, files, changes, isReplaced}: Res
           unlessRestored('is_not_newer &&', ...room),
         ]
       : []),
-    heading('For each member, before any is stopped'),
+    onAll('For each member, before any is stopped', 'each'),
     ...files,
     tool,
     ...(isReplaced ? ['is_not_newer'] : ofRunning('is_not_newer &&', ...room)),
-    heading('For each member'),
+    onAll('For each member'),
     ...ofRunning('is_not_newer &&', 'stop_member'),
-    heading(`${ofBackup}, when all have stopped`),
+    {leaves: [isReplaced ? 'is_stopped' : 'is_stopped_for_restore']},
+    onAll(`${ofBackup}, when all have stopped`),
+    ...closed,
     ...(isReplaced ? [NEW_URLS] : []),
     ...changes,
     'use_backup',
-    unlessRestored(...closed, 'rm -f "$(state_file)" &&', ...restore),
-    heading('For each member, without waiting for the one before it'),
+    unlessRestored('rm -f "$(state_file)" &&', ...restore),
+    {leaves: ['has_backup_data']},
+    onAll('For each member, without waiting for the one before it'),
     ...(isStatefulSet ? [WITHOUT_PROBES] : []),
     ...startItems(site, isStatefulSet),
-    heading('After the last member'),
+    onOne('After the last member'),
     releaseCheck(release),
   ];
 }
 
 function startItems(site: Site, isTogether: boolean): Item[] {
-  const check = ['use_backup', `{ [ -e "$work/replaced" ] || stop "$name does not have the backup yet."; }`];
-  return [...check, ...(isTogether ? ['start_member'] : new MachineLines(site, '').startChanged())];
+  return [{from: ['has_backup_data']}, ...(isTogether ? ['start_member'] : new MachineLines(site, '').startChanged())];
 }
 
 /** `release`: what the members ran when the backup was taken. */
@@ -104,7 +110,7 @@ export function restorePart(release: string, site: Site, isReplaced: boolean): D
       'These commands were not simulated. The cluster is down while they run. The backup contains no keys of the v2 API. Restart clients with a cache afterwards.',
     ),
     prose(COPY_BEFORE_RESTORE),
-    prose(`Put ${tools.join(' and ')} on the PATH. ${GOING_BACK}`),
+    prose(`Put ${tools.join(' and ')} on the PATH.`),
     ...restoreItems({release, skipsHashCheck: false, files, changes: isReplaced ? [] : changes, isReplaced}, site),
     ALL_HEALTHY,
     listCheck(true),

@@ -2,13 +2,13 @@
 
 import {prose} from '../../../deployment/plan/lines.ts';
 import {COPY_IF_BROKEN} from '../../../deployment/plan/recover-first.ts';
+import type {State} from '../../../deployment/plan/states.ts';
 import type {Move, WayBack} from '../../../deployment/steps/steps.ts';
 import type {PlanLine} from '../../../reports/upgrade/upgrade-page.ts';
 import {minorOf} from '../../../server-core/release/release.ts';
-import {ALL_HEALTHY, clusterVersionCheck} from './cluster-commands.ts';
+import {ALL_HEALTHY} from './cluster-commands.ts';
 import type {Draft, Item} from './numbered.ts';
 import {heading} from './numbered.ts';
-import {GOING_BACK} from './restore-plan.ts';
 import {NEW_URLS} from './set-up.ts';
 
 const has = ({waysBack}: Move, ...kinds: readonly WayBack['kind'][]): boolean =>
@@ -55,9 +55,12 @@ export function limitLines(move: Move, isReplaced: boolean, {rollback, restore}:
   return move.waysBack.flatMap(textsOf).map(prose);
 }
 
-/** Before each member goes back, because an old release exits on the data of a cluster with the new version. */
-export const rollbackChecks = (move: Move): Item[] =>
-  hasPointOfNoReturn(move) ? [`is_still ${minorOf(move.from)} ${minorOf(move.release)}`] : [];
+/** An old release exits on the data of a cluster with the new version. */
+const statesToGoBack = (move: Move): State[] => {
+  const minors = [minorOf(move.from), minorOf(move.release)];
+  const isInTime: State[] = hasPointOfNoReturn(move) ? [['is_still', ...minors]] : [];
+  return [...isInTime, ['none_runs_other', ...new Set(minors)]];
+};
 
 const cancel = (command: string): string => `within 'the end of the downgrade' on_each ${command}`;
 
@@ -73,6 +76,8 @@ export interface Rollback {
 export function rollbackPart(move: Move, {title, members, isReplaced, turn}: Rollback): Draft {
   const {from, release: to} = move;
   const hasJob = has(move, 'cancel-downgrade');
+  const order = members === undefined ? 'in reverse order' : 'beginning with one that is down';
+  const states = statesToGoBack(move);
   return {
     title: `${title}: return to ${from} and keep the data`,
     items: [
@@ -81,19 +86,17 @@ export function rollbackPart(move: Move, {title, members, isReplaced, turn}: Rol
           ? `These commands were not simulated. If a new member does not start, copy its data directory, start it with etcd ${from} and an empty one, and finish its turn. ${COPY_IF_BROKEN}`
           : 'These commands were not simulated. If the cluster has lost its quorum, continue with the next member while a command waits.',
       ),
-      ...(members === undefined ? [prose(GOING_BACK)] : []),
       ...(hasJob ? [heading('On one machine'), cancel('if_serving cancel_job')] : []),
-      heading(
-        `For each member that was given ${to}, ${members === undefined ? 'in reverse order' : 'beginning with one that is down'}`,
-        members,
-      ),
+      {...heading(`For each member that was given ${to}, ${order}`, members), states: isReplaced ? [] : states},
+      // Once a new member has joined, its turn must end whatever the cluster's version is.
+      ...(isReplaced ? [NEW_URLS, ...states.map((state) => ({from: state}))] : []),
       ...turn,
       ...(isReplaced ? [heading("On each member's machine, after the last one"), NEW_URLS] : []),
       heading('After the last member'),
       ALL_HEALTHY,
       // At first, no member that knows the job may have been serving.
       ...(hasJob ? [cancel('cancel_job')] : []),
-      clusterVersionCheck(from),
+      {leaves: ['has_cluster_version', minorOf(from)]},
     ],
   };
 }

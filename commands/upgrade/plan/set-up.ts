@@ -2,7 +2,9 @@
 
 import {byHand, word, wordOr} from '../../../deployment/plan/lines.ts';
 import {linesOf} from '../../../deployment/plan/manager.ts';
-import {type Part, type Runbook, runbookOf} from '../../../deployment/plan/runbook.ts';
+import type {Part} from '../../../deployment/plan/parts.ts';
+import {routeOf} from '../../../deployment/plan/route.ts';
+import {type Runbook, runbookOf} from '../../../deployment/plan/runbook.ts';
 import {certificateChecks} from '../../../deployment/plan/shell/checks.ts';
 import {managerFunctions} from '../../../deployment/plan/shell/manager-functions.ts';
 import {restoreFunctions} from '../../../deployment/plan/shell/restore.ts';
@@ -64,7 +66,6 @@ function variablesOf(site: Site, {tool, hasNewMachines}: Needs): Variables {
     http: hasHttpUrls === true ? '<HTTP-URLS>' : "''",
     backup: BACKUP,
     gone: "''",
-    todo: '1',
     mark: "''",
     ...clientVariables(site, tool),
   };
@@ -115,7 +116,11 @@ export function withSetUp(site: Site, needs: Needs, paragraphs: readonly string[
       isTlsUnknown: tls === undefined,
       parts,
     },
-    {...managerFunctions(manager, MEMBER_COUNT, true), ...restoreFunctions(tool), ...upgradeFunctions(tool)},
+    {
+      ...managerFunctions(manager, MEMBER_COUNT, true),
+      ...restoreFunctions(tool),
+      ...upgradeFunctions(tool, routeOf(parts).isOffline),
+    },
   );
 }
 

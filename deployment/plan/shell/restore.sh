@@ -29,6 +29,8 @@ prepare() {   # COMMAND..., which makes the data directory $part/data.
   local part; part=$(mktemp -d "$work/part-XXXX") && "$@" && move_file "$part/data" "$work/new"
 }
 
+has_new_data() { [ -e "$work/replaced" ] && [ -d "$dir/member" ]; }
+
 swap_in() { once emptied empty_checked && once replaced put_in_place; }
 
 replace_data() { make_folders && once prepared prepare "$@" && swap_in; }

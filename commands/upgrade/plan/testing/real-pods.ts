@@ -6,7 +6,8 @@ import {join} from 'node:path';
 import {must} from '../../../../base/assert.ts';
 import {startEtcd} from '../../../../cluster/real/start-etcd.ts';
 import {word} from '../../../../deployment/plan/lines.ts';
-import {groupsOf, type Runbook, stepsIn} from '../../../../deployment/plan/runbook.ts';
+import {groupsOf, stepsIn} from '../../../../deployment/plan/parts.ts';
+import type {Runbook} from '../../../../deployment/plan/runbook.ts';
 import {scriptOf} from '../../../../deployment/plan/script.ts';
 
 export const PASSWORD = "it's $ecret";

@@ -2,7 +2,8 @@
 # A temporary member has its sockets in its own folder, so no client or member can reach it.
 
 has_begun() {
-  [ ! -e "$work/done-${todo##* }" ] || echo "All these steps were already done on $name, and none runs again."
+  local one last; for one in "${only[@]}"; do [ "${one#*:}" != "$name" ] || last=${one%%:*}; done
+  ! is_final "$last" || echo "All these steps were already done on $name, and none runs again."
   [ -d "$work" ]
 }
 

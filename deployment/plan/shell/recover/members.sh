@@ -1,6 +1,17 @@
 # deployment/plan/shell/recover/members.sh: brings a member back into its cluster.
 
-is_removed() { local line; line=$(listed_as "$1") && echo "The cluster still lists $1." && [ ! "$line" ]; }
+is_removed() {   # URLS ID
+  local line; line=$(on_url "$1" listed_as "$2") && echo "The cluster still lists $2." && [ ! "$line" ]
+}
+
+stay_down() {   # PEER-URL... Once this member runs, the others may have had their later steps.
+  local url
+  for url; do
+    [[ " $sure " != *" $url "* && $(port_state "$url") = @(silent|open) ]] && ! is_running || continue
+    stop "a member runs at $url, which an earlier step stops." \
+      "Run that step there. If that member is already further, set sure='$sure $url'."; return
+  done
+}
 
 promote() {
   local line; line=$(listed_as "$peer") && [ "$line" ] &&

@@ -46,8 +46,12 @@ save_backup() {   # It keeps one of this cluster, because the members may have m
   echo "The backup is $PWD/$backup, with $(members_file)."; @FILE_TOOL@ snapshot status "$backup" -w table
 }
 
+has_backup() { [ "$(noted)" ] && is_intact; }
+
 use_backup() {
-  local sum list; sum=$(backup_sum) && list=$(backup_members) && cluster=$(cluster_in <<<"$list") || return
+  local file sum list
+  for file in "$backup" "$(members_file)"; do [ -r "$file" ] || stop "$file is missing in $PWD." || return; done
+  sum=$(backup_sum) && list=$(backup_members) && cluster=$(cluster_in <<<"$list") || return
   work=$dir/restore-${sum::12} peer=$(name=$name awk -F', ' '$3 == ENVIRON["name"] {print $4}' <<<"$list")
   [[ $peer && ,$cluster != *,=* ]] ||
     stop "$(members_file) must have the name of each member, and $name among them."
@@ -61,6 +65,16 @@ have_all_stopped() {
 is_restored() {
   [ -e "$work/replaced" ] && echo "$name already has this backup. To restore it again, rename $work."
 }
+
+is_stopped_for_restore() { use_backup && { is_restored || is_stopped; }; }
+
+# A member of the old cluster that still runs would take writes that are then lost.
+old_cluster_is_down() { use_backup && { is_restored || have_all_stopped; }; }
+
+has_backup_data() { use_backup && [ -e "$work/replaced" ] || stop "$name does not have the backup yet."; }
+
+# In place of that of next-offline.sh.
+every_machine() { if [ -e "$(members_file)" ]; then backup_members | awk -F', ' '{print $3}'; else echo "$name"; fi; }
 
 is_not_newer() {
   local saved own db=$dir/member/snap/db; is_own_backup && saved=$(revision_of "$backup") || return

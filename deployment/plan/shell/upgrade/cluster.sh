@@ -18,12 +18,38 @@ others_serve() {   # [URL of a member that is still to be added]
 
 may_restart() {
   local state; state=$(own_state) || return
-  [[ $state = @(closed|unreachable) ]] || within 'the other members to be healthy' take_turn
+  [[ $state = @(closed|unreachable) ]] || within 'the other members to be healthy' take_turn claim_turn || return
+  note_turn
 }
 
 may_roll_back() {   # A member that does not serve is of no use to the others.
   local state; state=$(own_state) || return
-  [ "$state" != serving ] || within 'the other members to be healthy' take_turn
+  [ "$state" != serving ] || within 'the other members to be healthy' take_turn announce_turn || return
+  note_turn
+}
+
+runs_one_of() {   # URL FOUND RELEASE... A minor stands for its patches.
+  local one
+  for one in "${@:3}"; do [[ $2 != "\"$one"[\".]* ]] || return 0; done
+  one=${*:3}; stop "step $now is for members that run ${one// / or }, and $1 runs $2."
+}
+
+all_run() {   # RELEASE...
+  local url found
+  for url in ${all//,/ }; do
+    [ "$(port_state "$url")" = open ] && found=$(on_url "$url" field Version) ||
+      { echo "$url does not answer."; return 1; }
+    runs_one_of "$url" "$found" "$@" || return
+  done
+}
+
+none_runs_other() {   # RELEASE... In its turn, a member can have got a wrong binary, which the steps must correct.
+  local url found
+  for url in ${all//,/ }; do
+    { [ "$url" != "$client" ] || ! is_in_turn; } && [ "$(port_state "$url")" = open ] || continue
+    found=$(on_url "$url" field Version) || continue
+    runs_one_of "$url" "$found" "$@" || return
+  done
 }
 
 has_no_alarm() {

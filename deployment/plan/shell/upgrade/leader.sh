@@ -6,7 +6,7 @@ name_leader() {   # The member on this machine may have been removed.
 }
 
 is_in_order() {   # RELEASE. may_restart notices a member that does not answer.
-  local state id leader url found waiting=''; state=$(own_state) || return
+  local state id leader url found waiting=''; ! is_in_turn || return 0; state=$(own_state) || return
   [ "$state" = serving ] || return 0
   id=$(field MemberID) && leader=$(field Leader) && found=$(field Version) || return
   [[ $id = "$leader" && $found != "\"$1\"" ]] || return 0
@@ -18,5 +18,5 @@ is_in_order() {   # RELEASE. may_restart notices a member that does not answer.
   [ "$waiting" ] || return 0
   [ "$order" = any ] || stop "$name is the leader, and goes last. First take:$waiting" \
     'To accept one more election, set order=any.' || return
-  echo "$name is the leader, and does not go last. That can cost one more election."
+  echo "$name is the leader, and does not go last. That can cost one more election." >&3
 }

@@ -33,4 +33,8 @@ unlock() {   # Without a quorum, a later step does it, or its lease ends.
 # A member without a quorum cannot take one away, and an alarm rejects the write.
 can_lock() { [[ $all = *,* ]] && reads && [ ! "$(etcdctl alarm list)" ]; }
 
-take_turn() { others_serve && { ! can_lock || { lock && { others_serve || { unlock; false; }; }; }; }; }
+# The states that the step starts from can have ended while it waited.
+take_turn() {   # COMMAND, which runs under the lock.
+  others_serve || return
+  ! can_lock || { lock && { { others_serve && holds "${from[@]}" 3>/dev/null && "$1"; } || { unlock; false; }; }; }
+}

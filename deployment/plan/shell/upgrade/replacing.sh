@@ -5,7 +5,7 @@ old_id() { local member; read -r _ member _ <"$(state_file)" && printf %x "$memb
 
 add_new() {   # A cluster of one answers no request until the new member runs, so the list is read first.
   local list url=$client; [ "$(port_state "$new_client")" != open ] || url=$new_client
-  list=$(on_url "$url" etcdctl member list) || return
+  list=$(on_url "$url" etcdctl member list) && note_turn || return
   grep -Fwv -- "$new_peer" <<<"$list" | cluster_in >"$(state_file).cluster" || return
   grep -Fwq -- "$new_peer" <<<"$list" || { others_serve "$new_client" && add_member "$new_name" "$new_peer"; }
 }

@@ -42,6 +42,15 @@ is_downgraded() {   # MINOR. Prints yes or no.
 
 downgrade() { local said; said=$(is_downgraded "$2") && { [ "$said" = yes ] || etcdctl downgrade "$1" "$2"; }; }
 
+is_downgrading() {   # MINOR. Without the job, a member of that minor would not start.
+  local url said
+  for url in ${all//,/ }; do
+    [ "$(port_state "$url")" = open ] && said=$(on_url "$url" is_downgraded "$1") || continue
+    [ "$said" = yes ] || stop "the downgrade to $1 is not enabled at $url." \
+      'Run the step that enables it, also after a rollback.' || return
+  done
+}
+
 has_storage_version() { [ "$(is_downgraded "$1")" = yes ]; }
 
 # Only members of 3.6 or newer report the job. One of 3.5 would cancel it too, but never answers the request.
