@@ -2,6 +2,7 @@
 // Options: --etcd FOLDER (with RELEASE/etcd; repeat it; default: ETCDSIM_REAL_ETCD), --seeds 1..20 (also a list: 3,8..10), --jobs N (4),
 // --binary (also ask with `upgrade --binary`, and judge that answer by the same real servers),
 // --outages (break each cluster, and ask `etcdsim recover`), --diverged (make its members differ, and ask both commands),
+// --any-order (an operator runs the steps of an upgrade, downgrade, rollback or recovery at random, and then follows `next`),
 // --no-reduce, --draw (print the pasts, and start nothing), --store NAME (make the disagreement of one seed a test).
 // Results are saved: until the product changes, the same command continues. Disagreements stay in etcdsim-out/upgrade-truth/SEED.
 // Exit codes: 1 for a disagreement, 3 if a past could not be built, 4 if the tool could not follow a plan.
@@ -18,12 +19,15 @@ import {parseCount, parseSeeds} from '../../cli/options/values.ts';
 import {runTool} from '../run-tool.ts';
 import {SavedAnswers} from '../saved-answers.ts';
 import {ROOT} from '../source-files.ts';
+import {type Change, drawChange, kindOf} from './any-order/draw-change.ts';
+import {tryChange} from './any-order/try-change.ts';
 import {drawDivergence} from './diverged/draw-divergence.ts';
 import {tryDivergence} from './diverged/try-divergence.ts';
 import {DISAGREEMENTS} from './judge.ts';
 import type {Binaries} from './machines.ts';
 import {drawOutage} from './outages/draw-outage.ts';
-import {type Score, summaryLines} from './outages/score.ts';
+import type {Outage} from './outages/outage.ts';
+import {type KindOfTrial, type Score, summaryLines} from './outages/score.ts';
 import {tryOutage} from './outages/try-outage.ts';
 import {byAge, drawPast, minorIn} from './past.ts';
 import {reduced} from './reduce.ts';
@@ -99,7 +103,7 @@ async function tryOutages(
   seeds: readonly number[],
   jobCount: number,
   tryOne: (seed: number) => Promise<Score>,
-  areDiverged: boolean,
+  kind: KindOfTrial,
 ): Promise<number> {
   const scores: Score[] = [];
   await forEach(seeds, jobCount, async (seed) => {
@@ -108,7 +112,7 @@ async function tryOutages(
     scores.push(score);
     console.log(`seed ${seed}, ${Math.round((performance.now() - start) / 1000)} s: ${score}`);
   });
-  for (const line of ['', ...summaryLines(scores, areDiverged)]) console.log(line);
+  for (const line of ['', ...summaryLines(scores, kind)]) console.log(line);
   if (scores.some(({violations}) => violations.length > 0)) return EXIT_VIOLATION;
   if (scores.some(({problem}) => problem?.of === 'the tool')) return EXIT_ERROR;
   return scores.every(({isRight}) => isRight) ? EXIT_OK : EXIT_UNKNOWN;
@@ -126,28 +130,38 @@ async function main(): Promise<number> {
       binary: {type: 'boolean', default: false},
       outages: {type: 'boolean', default: false},
       diverged: {type: 'boolean', default: false},
+      'any-order': {type: 'boolean', default: false},
       draw: {type: 'boolean', default: false},
       store: {type: 'string'},
     },
   });
   const [seeds, jobCount] = [seedsIn(values.seeds), parseCount(values.jobs, '--jobs', 1, 64)];
   if (values.store !== undefined) return storeSeed(seeds, values.store);
-  if (values.outages && values.diverged) throw new InputError('--diverged draws its own outages; omit --outages');
+  const [kind, other] = (['outages', 'diverged', 'any-order'] as const).filter((name) => values[name]);
+  if (other !== undefined) throw new InputError(`--${other} draws its own clusters; omit --${kind}`);
   const binaries = binariesIn(values.etcd);
   const pastOf = (seed: number) => drawPast(seed, [...binaries.keys()].sort(byAge));
   const outageOf = (seed: number) => drawOutage(seed, [...binaries.keys()].sort(byAge));
   const divergenceOf = (seed: number) => drawDivergence(seed, [...binaries.keys()].sort(byAge));
+  const anyOrderOf = (seed: number): Change | Outage =>
+    kindOf(seed) === 'recovery'
+      ? {...outageOf(seed), keepsNoOrder: true, hopesForReturn: false}
+      : drawChange(seed, [...binaries.keys()].sort(byAge));
   if (values.draw) {
-    const draw = values.diverged ? divergenceOf : values.outages ? outageOf : pastOf;
+    const draw =
+      kind === undefined ? pastOf : {outages: outageOf, diverged: divergenceOf, 'any-order': anyOrderOf}[kind];
     for (const seed of seeds) console.log(`${seed} ${JSON.stringify(draw(seed))}`);
     return EXIT_OK;
   }
   // Each cluster has a watchdog, which listens for signals.
   setMaxListeners(jobCount + 10, process);
   const optionsOf = (seed: number) => ({binaries, keepIn: keptOf(seed), asksBinaries: values.binary});
-  const scoreOf = (seed: number): Promise<Score> =>
-    values.diverged ? tryDivergence(divergenceOf(seed), optionsOf(seed)) : tryOutage(outageOf(seed), optionsOf(seed));
-  if (values.outages || values.diverged) return tryOutages(seeds, jobCount, scoreOf, values.diverged);
+  const scoreOf = (seed: number): Promise<Score> => {
+    if (kind === 'diverged') return tryDivergence(divergenceOf(seed), optionsOf(seed));
+    const drawn = kind === 'any-order' ? anyOrderOf(seed) : outageOf(seed);
+    return 'damages' in drawn ? tryOutage(drawn, optionsOf(seed)) : tryChange(drawn, optionsOf(seed));
+  };
+  if (kind !== undefined) return tryOutages(seeds, jobCount, scoreOf, kind);
   const saved = new SavedAnswers<Result>('upgrade-truth');
   const keyOf = (seed: number): string =>
     `${seed} ${digestText(JSON.stringify(pastOf(seed)))}${values.binary ? ' binary' : ''}`;

@@ -71,6 +71,7 @@ test.each([
 test.each([
   ['not-safe', ['alarm', 'diverged'], undefined],
   ['not-safe', ['alarm', 'behind'], 'with --endpoints, it says not-safe, and names alarm, behind'],
+  ['not-safe', ['several-leaders'], undefined],
   ['not-safe', [], 'with --endpoints, it says not-safe, and names no state'],
   ['no-problem-found', ['diverged'], 'with --endpoints, it says no-problem-found, and names diverged'],
 ])('the judge on an upgrade that is %s, with the states %j', (safety, kinds, violation) => {

@@ -71,7 +71,9 @@ export function judgeUpgrade(
   {safety, error, states}: Pick<PrintedAnswer, 'safety' | 'error' | 'states'>,
 ): void {
   if (error !== undefined) return score.judge('answer', `upgrade ${option}: ${error}`);
-  const hasNoticed = safety !== 'no-problem-found' && states.some(({kind}) => kind === 'diverged');
+  // Running members have no hashes to compare after different compactions, or if one has a cluster of its own.
+  const kinds = ['diverged', ...(option === '--endpoints' ? ['other-compactions', 'several-leaders'] : [])];
+  const hasNoticed = safety !== 'no-problem-found' && states.some(({kind}) => kinds.includes(kind));
   const named = states.map(({kind}) => kind).join(', ') || 'no state';
   score.judge('upgrade', !hasNoticed && `with ${option}, it says ${safety}, and names ${named}`);
 }

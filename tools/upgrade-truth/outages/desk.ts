@@ -5,10 +5,11 @@ import {appendFileSync, copyFileSync, existsSync, readFileSync} from 'node:fs';
 import {join, resolve} from 'node:path';
 import {must} from '../../../base/assert.ts';
 import type {RecoveryAnswer} from '../../../reports/recover/recovery-answer.ts';
+import type {Result, Workplace} from '../any-order/workplace.ts';
 import {type RealMachine, type RealMachines, run} from '../machines.ts';
 import type {Settings} from '../past.ts';
 import {paragraphsOf} from '../printed-plan.ts';
-import {type Ended, Shell} from '../shell.ts';
+import {Shell} from '../shell.ts';
 import {CannotGoOn, RealFailure} from '../waiting.ts';
 import {park} from './kubelet.ts';
 
@@ -21,13 +22,13 @@ export interface Turn {
   readonly machine: RealMachine;
 }
 
-export class Desk {
+export class Desk implements Workplace {
   readonly cluster: RealMachines;
   /** On the machines that are left, and without the optional steps. */
   readonly turns: readonly Turn[];
   /** Also those that stay away. The steps call a member by its id if no input has its name. */
   private readonly names: ReadonlyMap<RealMachine, string | undefined>;
-  private readonly script: string;
+  readonly script: string;
   private readonly shells = new Map<RealMachine, Shell>();
   private readonly settings = new Map<RealMachine, Settings>();
 
@@ -43,6 +44,10 @@ export class Desk {
   /** Those that have steps. */
   get used(): RealMachine[] {
     return [...new Set(this.turns.map(({machine}) => machine))];
+  }
+
+  nameOf(machine: RealMachine): string {
+    return `${this.names.get(machine)}`;
   }
 
   /** Whether the script has that word. */
@@ -68,16 +73,17 @@ export class Desk {
   }
 
   /** A step that does not end within `seconds` is interrupted, and has no exit code. `member`: whose name the operator types. */
-  async run(
-    {number, machine}: Turn,
-    values: readonly string[] = [],
+  async runStep(
+    machine: RealMachine,
+    step: string,
+    values: readonly string[],
     seconds?: number,
     member = machine,
-  ): Promise<Partial<Ended> & {output: string}> {
+  ): Promise<Result> {
     const shell = this.shellOf(machine);
     // The answer tells the operator to correct a client URL that no input has, and here all members share one host.
     const urls = [`client=${member.clientUrl}`, `all=${this.used.map(({clientUrl}) => clientUrl).join()}`];
-    const words = [`${number}`, `${this.names.get(member)}`, ...(/:2379\b/.test(this.script) ? urls : []), ...values];
+    const words = [step, this.nameOf(member), ...(/:2379\b/.test(this.script) ? urls : []), ...values];
     this.note(`${machine.name}$ ${words.join(' ')}`);
     const ended = await shell.run(words, seconds).catch(async (error: unknown) => {
       if (!(error instanceof RealFailure)) throw error;
@@ -89,8 +95,8 @@ export class Desk {
   }
 
   /** Does what the script shows as work by hand. */
-  async prepare({number, machine}: Turn): Promise<void> {
-    const {output} = await this.shellOf(machine).run(['show', `${number}`, `${this.names.get(machine)}`]);
+  async workByHand(machine: RealMachine, step: string): Promise<void> {
+    const {output} = await this.shellOf(machine).run(['show', step, this.nameOf(machine)]);
     for (const action of paragraphsOf(output.split('\n')).flatMap(({actions}) => actions))
       if (action.kind === 'by-hand') await this.doByHand(machine, action.text);
   }

@@ -4,6 +4,7 @@ import {existsSync, lstatSync, mkdtempSync, readdirSync, symlinkSync} from 'node
 import {join} from 'node:path';
 import {setTimeout as sleep} from 'node:timers/promises';
 import type {Random} from '../../../base/random.ts';
+import type {Result} from '../any-order/workplace.ts';
 import type {RealMachine} from '../machines.ts';
 import {MANAGERS} from '../managers.ts';
 import {RealFailure} from '../waiting.ts';
@@ -32,8 +33,6 @@ export interface Shift {
   /** If the cluster serves. */
   readonly client: Client | undefined;
 }
-
-type Result = Awaited<ReturnType<Desk['run']>>;
 
 /** How long the operator watches a step that cannot succeed, before Ctrl-C. */
 const SHORT_SECONDS = 5;
@@ -133,7 +132,7 @@ export class Follower {
     const machine = random.pick(desk.used);
     const other = random.pick(desk.used.filter((one) => one !== machine));
     this.make('the name of another member', machine, other.name);
-    const {code} = await desk.run({number: 1, machine}, [], this.seconds, other);
+    const {code} = await desk.runStep(machine, '1', [], this.seconds, other);
     if (identifiable.includes(machine))
       score.judge('identity', code === 0 && `it passes on ${machine.name} with the name of ${other.name}`);
   }
@@ -143,7 +142,7 @@ export class Follower {
     const {score, client} = this.shift;
     const [before, hasRun] = [stateOf(machine).split('\n'), machine.running?.child];
     if (client !== undefined) client.lastAction = `step ${number} on ${machine.name}`;
-    const [result] = await Promise.all([this.desk.run({number, machine}, this.values, seconds), meanwhile]);
+    const [result] = await Promise.all([this.desk.runStep(machine, `${number}`, this.values, seconds), meanwhile]);
     // A damaged member can exit by itself, and the other machines can be at work when a step is run again.
     const hasCrashed = hasRun !== undefined && (hasRun.exitCode ?? 0) > 0;
     if (number === 1 && !hasCrashed && !this.hasChanged) {
@@ -156,7 +155,7 @@ export class Follower {
   }
 
   private async take(turn: Turn): Promise<void> {
-    await this.desk.prepare(turn);
+    await this.desk.workByHand(turn.machine, `${turn.number}`);
     for (const mistake of ['Ctrl-C', 'a lost shell'] as const)
       if (this.isDue(mistake, turn)) return this.interrupt(turn, mistake);
     await this.complete(turn);

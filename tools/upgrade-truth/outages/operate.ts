@@ -2,6 +2,7 @@
 import {setTimeout as sleep} from 'node:timers/promises';
 import {Random} from '../../../base/random.ts';
 import type {RecoveryAnswer, TriedRecovery} from '../../../reports/recover/recovery-answer.ts';
+import {wanderInOutage} from '../any-order/wander-in-outage.ts';
 import type {RealMachine, RealMachines} from '../machines.ts';
 import {RealFailure} from '../waiting.ts';
 import {COMMIT_MS} from './break-cluster.ts';
@@ -135,7 +136,7 @@ export class Operator {
     this.isHoping = false;
     this.score.note('the first answer followed without them', isHoping);
     try {
-      await follower.follow();
+      await (this.outage.keepsNoOrder === true && !isHoping ? wanderInOutage(desk, shift) : follower.follow());
     } catch (error) {
       if (error instanceof AskAgain && !isHoping) return error;
       if (!isHoping || !(error instanceof RealFailure || error instanceof AskAgain)) throw error;

@@ -67,6 +67,8 @@ export interface Outage {
   readonly choosesSide?: boolean;
   /** The operator leaves out the machines that stay away only after the first answer has led nowhere. */
   readonly hopesForReturn: boolean;
+  /** The operator runs steps in any order, and then follows the command `next`. */
+  readonly keepsNoOrder?: boolean;
   readonly mistakes: readonly Mistake[];
   /** For the places of the damage, and the moments of the mistakes. */
   readonly seed: number;

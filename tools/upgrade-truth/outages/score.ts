@@ -31,7 +31,19 @@ const DIVERGENCE_RULES = {
   firstRule: 'the exit code is 0 only for a side with every write',
 };
 
-const RULES = {...OUTAGE_RULES, ...DIVERGENCE_RULES};
+const ANY_ORDER_RULES = {
+  order: 'no step is done before the steps that it needs',
+  state: 'a step that is done has left its state',
+  oneDown: 'only one member is down at a time',
+  quorum: OUTAGE_RULES.quorum,
+  writes: 'a change of the release loses no acknowledged write',
+  prediction: OUTAGE_RULES.prediction,
+  next: 'next finishes, or says why it cannot',
+  lock: 'the lock is gone in the end',
+  end: OUTAGE_RULES.end,
+};
+
+const RULES = {...OUTAGE_RULES, ...DIVERGENCE_RULES, ...ANY_ORDER_RULES};
 export type Rule = keyof typeof RULES;
 
 const OUTAGE_EVENTS = [
@@ -76,7 +88,22 @@ const DIVERGENCE_EVENTS = [
   'a majority that is overwritten',
   'saved keys',
 ] as const;
-export type OutageEvent = (typeof OUTAGE_EVENTS | typeof DIVERGENCE_EVENTS)[number];
+
+const ANY_ORDER_EVENTS = [
+  'two steps at once',
+  'an interrupted step',
+  'a rollback that next leaves to the operator',
+  'consent to downtime',
+  'a STOP that says to ask again',
+] as const;
+export type OutageEvent = (typeof OUTAGE_EVENTS | typeof DIVERGENCE_EVENTS | typeof ANY_ORDER_EVENTS)[number];
+
+const SUMMARIES = {
+  outages: {rules: OUTAGE_RULES, events: OUTAGE_EVENTS},
+  diverged: {rules: DIVERGENCE_RULES, events: DIVERGENCE_EVENTS},
+  'any-order': {rules: ANY_ORDER_RULES, events: ANY_ORDER_EVENTS},
+};
+export type KindOfTrial = keyof typeof SUMMARIES;
 
 export class Score {
   readonly occurred = new Set<OutageEvent>();
@@ -111,8 +138,8 @@ export class Score {
   }
 }
 
-export function summaryLines(scores: readonly Score[], areDiverged = false): string[] {
-  const [rules, events] = areDiverged ? [DIVERGENCE_RULES, DIVERGENCE_EVENTS] : [OUTAGE_RULES, OUTAGE_EVENTS];
+export function summaryLines(scores: readonly Score[], kind: KindOfTrial = 'outages'): string[] {
+  const {rules, events} = SUMMARIES[kind];
   const count = (test: (score: Score) => boolean): number => scores.filter(test).length;
   const width = Math.max(...Object.values(RULES).map(({length}) => length));
   const row = (what: string, value: number | string): string => `  ${what.padEnd(width)} ${`${value}`.padStart(10)}`;
@@ -125,10 +152,10 @@ export function summaryLines(scores: readonly Score[], areDiverged = false): str
     return row(event, times);
   };
   return [
-    'Outages in which this has occurred:',
+    'Trials in which this has occurred:',
     ...events.map(eventRow),
-    'Outages in which a rule holds, of those in which it was put to the test:',
+    'Trials in which a rule holds, of those in which it was put to the test:',
     ...ruleRows,
-    `${count(({isRight}) => isRight)} of ${scores.length} outages are right, and ${count(({problem}) => problem !== undefined)} could not be tried to the end`,
+    `${count(({isRight}) => isRight)} of ${scores.length} trials are right, and ${count(({problem}) => problem !== undefined)} could not be tried to the end`,
   ];
 }

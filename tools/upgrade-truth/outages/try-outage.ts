@@ -139,7 +139,7 @@ export const tryOutage = (outage: Outage, options: TrialOptions): Promise<Score>
 
 /** The files of a trial that is not right are kept. */
 export async function scoreOnMachines(
-  outage: Outage,
+  outage: Pick<Outage, 'past'>,
   {binaries, keepIn}: TrialOptions,
   work: (cluster: RealMachines, score: Score) => Promise<void>,
 ): Promise<Score> {
