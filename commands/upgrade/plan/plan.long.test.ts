@@ -382,6 +382,8 @@ describe.runIf(HAS_BINARIES)('the command next', () => {
     for (const machine of machines) expect((await next(operator, machine)).output).toContain('All steps are done');
     const keys = await operator.call(first, 'etcdctl get --prefix --keys-only etcdsim');
     expect(keys.match(/^etcdsim-.*/gm)).toEqual([`etcdsim-upgrade-${operator.id}/~`]);
+    const before = `eval "real_$(declare -f field)"; field() { real_field "$1" | sed s/3.5.16/3.4.23/; }`;
+    await expect(operator.run(first, 'next', {before})).rejects.toThrow('has done step 3.2, but runs "3.4.23"');
   }, 600_000);
 
   test.concurrent('asks for work by hand, also after by_hand=done, and stops after a rollback', async ({

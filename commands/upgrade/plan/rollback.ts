@@ -92,7 +92,7 @@ export function rollbackPart(move: Move, {title, members, isReplaced, turn}: Rol
       ...(isReplaced ? [NEW_URLS, ...states.map((state) => ({from: state}))] : []),
       ...turn,
       ...(isReplaced ? [heading("On each member's machine, after the last one"), NEW_URLS] : []),
-      heading('After the last member'),
+      {...heading('After the last member'), states: [['all_run', minorOf(from)]]},
       ALL_HEALTHY,
       // At first, no member that knows the job may have been serving.
       ...(hasJob ? [cancel('cancel_job')] : []),

@@ -1,4 +1,4 @@
-// The trial of an operator who keeps no order can fail. CI runs whole seeds in its stages `upgrades` and `outages`.
+// The trial of an operator who keeps no order can fail. CI runs whole seeds in its stage `upgrades`.
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
 import {findRealBinaries} from '../../../base/testing/outside.ts';

@@ -39,11 +39,13 @@ class Trial {
     if (cluster.members.length === 1) this.client.allowDowntime();
     // The restore has no consent to lose writes, so none of its steps may stop a member.
     const optional = this.desk.runbook.parts.filter(
-      (part) => part.isOptional === true && (change.goesBack || !this.rollbacks.includes(part)),
+      (part) => part.isOptional === true && change.goesBack === this.rollbacks.includes(part),
     );
     const habits = {
       actionCount: ACTION_COUNT,
-      optionalSteps: optional.flatMap((part) => stepsIn([part]).slice(0, 3)).map(({number}) => number),
+      headStarts: change.goesBack ? [4, 5, 6] : [0, 0, 3, 5],
+      optionalSteps: stepsIn(optional).map(({number}) => number),
+      optionalPercent: change.goesBack ? 45 : 10,
       check: (action: string) => this.check(action),
       consentTo: (stop: string, isAtEnd: boolean) =>
         isAtEnd && stop.includes('set failed=leave') ? 'failed=leave' : undefined,

@@ -21,7 +21,8 @@ export async function wanderInOutage(desk: Desk, {random, score, client}: Shift)
     client?.allowDowntime();
     return 'downtime=yes';
   };
-  const wanderer = new Wanderer(desk, {actionCount: ACTION_COUNT, optionalSteps: [], check, consentTo}, random, score);
+  const habits = {actionCount: ACTION_COUNT, headStarts: [0, 0, 3, 5], optionalSteps: [], optionalPercent: 0};
+  const wanderer = new Wanderer(desk, {...habits, check, consentTo}, random, score);
   await wanderer.wander();
   const end = await wanderer.followNext();
   if (end !== undefined && /ask again/i.test(end.stop)) throw new AskAgain(end.stop, end.machine);

@@ -12,7 +12,7 @@ import {Witness} from './witness.ts';
 import {type Result, stagesIn, type Workplace} from './workplace.ts';
 
 /** How long the operator watches a step that may never succeed, before Ctrl-C. */
-const PATIENCE_SECONDS = 8;
+const PATIENCE_MS = 8000;
 /** The lock of a step that was interrupted lasts for four minutes. */
 const NEXT_SECONDS = 330;
 const COMMAND_COUNT_MAX = 60;
@@ -22,8 +22,11 @@ const OLD_FILES = ['backup.db', 'backup.members', 'backup-000000.db', 'dropped-k
 
 export interface Habits {
   readonly actionCount: number;
-  /** Those that the operator runs besides the steps of the route. */
+  /** The operator begins with one of these numbers of commands as `next` says. */
+  readonly headStarts: readonly number[];
+  /** Those that the operator runs besides the steps of the route, and how often. */
   readonly optionalSteps: readonly string[];
+  readonly optionalPercent: number;
   /** Is called after each action. */
   readonly check: (action: string) => Promise<void>;
   /** The consent that the operator gives after this STOP, for all later commands. */
@@ -61,13 +64,16 @@ export class Wanderer {
   async wander(): Promise<void> {
     const {random, score, place} = this;
     for (const {home} of place.used) for (const file of OLD_FILES) writeFileSync(join(home, file), 'old\n');
+    // Random steps alone would seldom get far.
+    const start: Action = {machine: random.pick(place.used), step: 'next', values: []};
+    for (let left = random.pick(this.habits.headStarts); left > 0; left--) await this.complete(this.advice ?? start);
     for (let count = 0; count < this.habits.actionCount && score.isRight; count++) {
       const [first, second] = [this.draw(), this.draw()];
       // Operators send the same command to several machines.
       const other = percent(random, 50) ? {...first, machine: second.machine} : second;
       const isPair = percent(random, 35) && other.machine !== first.machine;
       score.note('two steps at once', isPair);
-      await this.act(isPair ? [first, other] : [first], PATIENCE_SECONDS);
+      await this.act(isPair ? [first, other] : [first], false);
     }
   }
 
@@ -88,7 +94,7 @@ export class Wanderer {
   async complete(action: Action): Promise<Result> {
     for (;;) {
       const {size} = this.consents;
-      const [result = {output: ''}] = await this.act([action], NEXT_SECONDS);
+      const [result = {output: ''}] = await this.act([action], true);
       if (result.code !== 1 || this.consents.size === size) return result;
     }
   }
@@ -99,38 +105,36 @@ export class Wanderer {
     const at = route.indexOf(witness.furthest);
     // Most steps far ahead are refused, so the operator prefers those that have a chance.
     const near = route.slice(Math.max(0, at - 1), at + 3);
-    const optional = at >= route.length / 3 ? this.habits.optionalSteps : [];
     const [machine, kind] = [random.pick(place.used), random.below(100)];
     const interruption = percent(random, 30)
       ? {afterMs: random.pick(INTERRUPT_DELAYS_MS), signal: random.pick(['SIGINT', 'SIGHUP'] as const)}
-      : undefined;
+      : ({afterMs: PATIENCE_MS, signal: 'SIGINT'} as const);
     const values = percent(random, 50) && place.script.includes('order=any') ? ['order=any'] : [];
+    if (percent(random, this.habits.optionalPercent))
+      return {machine, step: random.pick(this.habits.optionalSteps), values, interruption};
     if (kind < 25) return {machine, step: 'next', values, ...this.advice, interruption};
     if (kind < 35) return {machine, step: 'next', values, interruption};
-    const steps = kind < 75 ? near : [...route, ...optional, ...optional];
-    return {machine, step: random.pick(steps), values, interruption};
+    return {machine, step: random.pick(kind < 80 ? near : route), values, interruption};
   }
 
-  private async act(actions: readonly Action[], seconds: number): Promise<Result[]> {
-    const results = await Promise.all(
-      actions.map(async (action) => [action.machine, await this.run(action, seconds)] as const),
-    );
+  private async act(actions: readonly Action[], isPatient: boolean): Promise<Result[]> {
+    const results = await Promise.all(actions.map(async (action) => [action.machine, await this.run(action)] as const));
     await this.witness.judge(results);
     await this.habits.check(actions.map(({step, machine}) => `${step} on ${machine.name}`).join(' and '));
     for (const [, {output}] of results) {
-      const consent = this.habits.consentTo(stopIn(output), seconds === NEXT_SECONDS);
+      const consent = this.habits.consentTo(stopIn(output), isPatient);
       if (consent !== undefined) this.consents.add(consent);
     }
     return results.map(([, result]) => result);
   }
 
   /** The operator does the work by hand for which the command stops, and runs it again. */
-  private async run(action: Action, seconds: number): Promise<Result> {
+  private async run(action: Action): Promise<Result> {
     const {machine} = action;
     const prepared = new Set<string>();
     let output = '';
     for (;;) {
-      const result = await this.runOnce(action, prepared.size === 0 ? [] : ['by_hand=done'], seconds);
+      const result = await this.runOnce(action, prepared.size === 0 ? [] : ['by_hand=done']);
       output += result.output;
       const [, step] = /needs the work above.*STOP: step (\S+) has not ended/s.exec(result.output) ?? [];
       if (step === undefined || prepared.has(step)) {
@@ -147,10 +151,10 @@ export class Wanderer {
     }
   }
 
-  private async runOnce(action: Action, more: readonly string[], seconds: number): Promise<Result> {
+  private async runOnce(action: Action, more: readonly string[]): Promise<Result> {
     const {machine, step, values, interruption} = action;
     const shell = this.place.shellOf(machine);
-    const running = this.place.runStep(machine, step, [...values, ...this.consents, ...more], seconds);
+    const running = this.place.runStep(machine, step, [...values, ...this.consents, ...more], NEXT_SECONDS);
     if (interruption === undefined) return running;
     const isInTime = await Promise.race([running.then(() => false), sleep(interruption.afterMs, true)]);
     if (isInTime && shell.isBusy) {

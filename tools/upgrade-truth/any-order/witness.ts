@@ -90,7 +90,7 @@ export class Witness {
       case 'runs_release':
         return machine.running?.release === value;
       case 'has_backup':
-        return readdirSync(machine.home).some((file) => this.place.script.includes(`backup=${file} `));
+        return readdirSync(machine.home).some((file) => this.place.script.split(/\s+/).includes(`backup=${file}`));
       case 'answers':
         return answers('header', () => call(cluster, machine, 'kv/range', {key: 'AA=='}));
       case 'is_downgrading':

@@ -65,7 +65,8 @@ export class Operator {
     let answered = await questioner.ask(paths, []);
     const away = this.awayIn(answered.answer);
     this.isHoping &&= away.length > 0 && typeof answered.answer.steps !== 'string';
-    const isOffered = answered.answer.advice.some((line) => line.includes('--without'));
+    // `next` would send the operator to a machine that is gone, and offer the option then.
+    const isOffered = outage.keepsNoOrder === true || answered.answer.advice.some((line) => line.includes('--without'));
     const options = away.length > 0 && isOffered && !this.isHoping ? ['--without', away.join()] : [];
     if (options.length > 0) answered = await questioner.ask(paths, options);
     if (outage.choosesSide === true && answered.answer.divergence?.rule === 'open')

@@ -11,7 +11,7 @@ fits_reports() {   # STEP RELEASES. A member that is down keeps the next turn wa
     [ "$(port_state "$url")" = open ] || continue
     id=$(on_url "$url" field MemberID) || continue
     found=$(on_url "$url" field Version) || continue
-    ! has_reported "$(printf %x "$id")" "$1" || [[ " $2 " = *" ${found//\"/} "* ]] ||
+    ! { has_finished || has_reported "$(printf %x "$id")" "$1"; } || [[ " $2 " = *" ${found//\"/} "* ]] ||
       stop "$url has done step $1, but runs $found." 'After a rollback, take the steps by their numbers.' || return
   done
 }
@@ -68,8 +68,8 @@ run_next() {   # NAME=VALUE...
   [[ ! $member || $failed != stops ]] || { go_to "${member%%$'\n'*}"; return; }
   for stage in "${route[@]}"; do
     IFS=: read -r scope steps releases <<<"$stage"; read -ra list <<<"$steps"
-    ! has_finished || break
     [ "$scope" != turn ] || fits_reports "${list[-1]}" "$releases" || return
+    ! has_finished || continue
     ! is_due "$scope" "$steps" || { take_steps "${list[@]}" && ask_cluster; } || return
     member=$(follower "$scope" "$steps")
     has_finished || [ ! "$member" ] || { go_to "$member"; return; }
