@@ -110,7 +110,7 @@ export class Wanderer {
       ? {afterMs: random.pick(INTERRUPT_DELAYS_MS), signal: random.pick(['SIGINT', 'SIGHUP'] as const)}
       : ({afterMs: PATIENCE_MS, signal: 'SIGINT'} as const);
     const values = percent(random, 50) && place.script.includes('order=any') ? ['order=any'] : [];
-    if (percent(random, this.habits.optionalPercent))
+    if (this.habits.optionalSteps.length > 0 && percent(random, this.habits.optionalPercent))
       return {machine, step: random.pick(this.habits.optionalSteps), values, interruption};
     if (kind < 25) return {machine, step: 'next', values, ...this.advice, interruption};
     if (kind < 35) return {machine, step: 'next', values, interruption};
