@@ -117,7 +117,7 @@ function draftsOf(sections: readonly Section[], site: Site): Draft[] {
       const left = machine.changes();
       if (left.length > 0)
         items.push({where: 'For each member, when it is stopped the next time', due: {scope: 'later'}}, ...left);
-      if (moves.length > 0) items.push(prose('You are done. What follows is only for going back.'));
+      if (moves.length > 0) items.push(prose('You are done. The later parts of the list are only for going back.'));
     }
     return {title: titleOf(section), items: withReleases(items, section, releasesBefore(sections, at, site))};
   });

@@ -74,12 +74,18 @@ export function clientVariables({tls}: Site, release: string): Variables {
 
 export const podNumberOf = ({name}: {readonly name: string}): string | undefined => /-(\d+)$/.exec(name)?.[1];
 
+/** Undefined: the variables are for any member, and the members have different units. */
+function unitOf(unit: string, name: string, configs: readonly MemberConfig[]): string | undefined {
+  const units = configs.map(factsOf).flatMap(({manager}) => (manager.kind === 'systemd' ? manager.unit : []));
+  return name === '' && new Set(units).size > 1 ? undefined : unit;
+}
+
 /** `own`: the manager as the files of this member show it. */
 function managerVariables({manager, configs}: Site, own: Manager | undefined, name: string): Variables {
   const onlyPod = configs.length === 1 && configs[0]?.replicas === 1 ? '0' : undefined;
   switch (manager.kind) {
     case 'systemd':
-      return {unit: word(own?.kind === 'systemd' ? own.unit : manager.unit)};
+      return {unit: wordOr(unitOf(own?.kind === 'systemd' ? own.unit : manager.unit, name, configs), 'UNIT')};
     case 'compose':
       return {
         service: wordOr(own?.kind === 'compose' && own.services.length === 1 ? own.services[0] : undefined, 'SERVICE'),

@@ -181,7 +181,7 @@ describe.runIf(process.platform === 'linux')('a restore', () => {
 
   test("shows the member's last error while it waits", () => {
     const {output} = follow(machine(), [...ALL, 5]);
-    expect(output).toMatch(/Waiting for .* Not yet: is_running.*permission denied.*STOP: waited 5 minutes/s);
+    expect(output).toMatch(/Waiting for .* Not yet: is running.*permission denied.*STOP: waited 5 minutes/s);
   });
 });
 

@@ -263,7 +263,9 @@ describe.runIf(HAS_BINARIES).concurrent('three static pods on their way to 3.6',
   test.sequential('the leader is not stopped before the others', async () => {
     // A real leader could change between the question and the step.
     const leads = 'eval "real_$(declare -f field)"; field() { real_field "$(sed s/Leader/MemberID/ <<<"$1")"; }';
-    await expect(operator.run(machines[0], '3.2', {before: leads})).rejects.toThrow('cp1 is the leader, and goes last');
+    await expect(operator.run(machines[0], '3.2', {before: leads})).rejects.toThrow(
+      'cp1 is the leader, and goes last. First take: cp2 cp3',
+    );
     expect(isUntouched(machines[0])).toBe(true);
   });
 
@@ -283,7 +285,7 @@ describe.runIf(HAS_BINARIES).concurrent('three static pods on their way to 3.6',
     ]) {
       const before = `${IMPATIENT}; ETCDCTL_DIAL_TIMEOUT=3s ETCDCTL_COMMAND_TIMEOUT=3s`;
       const {output} = await operator.attempt(one, step, {before});
-      expect(output).toMatch(/Waiting for the other members.*The log of cp1: .*STOP: waited 5 minutes/s);
+      expect(output).toMatch(/Waiting for the other members.*The log of cp1\b.*STOP: waited 5 minutes/s);
       expect(output).toContain(reason);
       expect(isParked(one)).toBe(false);
     }

@@ -253,6 +253,16 @@ test('the files of all members give their URLs, and those of some give only thei
   expect(membersOf(['a', 'b'])).toEqual([]);
 });
 
+test('the commands for any member do not name the unit of the first', () => {
+  const files = ['a', 'b'].map((name) => ({
+    path: `etcd-${name}.service`,
+    form: 'systemd-unit',
+    text: `[Service]\nExecStart=/usr/bin/etcd --name ${name}\n`,
+  }));
+  expect(plan(['3.5.33', '3.6.14'], {files})).toContain('unit=<UNIT>');
+  expect(plan(['3.5.33', '3.6.14'], {files: files.slice(1)})).toContain('unit=etcd-b');
+});
+
 test('a relative bind mount is next to the Compose file', () => {
   const text = `services:
   etcd:

@@ -72,7 +72,7 @@ is_alone() (   # In a subshell. Of two steps on one machine, one could give up t
 run_step() {   # NAME=VALUE...
   step_text | sed -n 's/^ *#< //p'
   remember_values "$@" && has_values && log_in && is_alone || return
-  "$chosen" || { echo '      To set a value, add NAME=VALUE to the command.' >&2; return 1; }
+  "$chosen" || return 1
   step_text | sed -n 's/^ *#> //p'
 }
 
@@ -83,5 +83,6 @@ main() {
   [[ $name && $name != *=* ]] ||
     stop 'name a step, and the member on this machine.' "Run: bash $0 [show] STEP MEMBER [NAME=VALUE...]" || return 2
   choose_member && recall_values && { [ "$1" = next ] || choose_step "$1"; } && take_values "${@:3}" || return 2
+  how_to_set='To set a value, add NAME=VALUE to the command.'
   if [ "$1" = next ]; then run_next "${@:3}"; else "$action" "${@:3}"; fi
 }

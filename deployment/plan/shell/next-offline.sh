@@ -32,7 +32,7 @@ run_next() {   # NAME=VALUE...
         [ "${list[0]}" != "$reached" ] || is_known=no
       elif [ "$is_known" = no ]; then
         go_to "$member" "reached=${list[0]}"
-        [[ ! $mark || ${list[0]} != 1 ]] || echo 'If that machine is gone for good, ask recover again with --without.'
+        [[ ! $mark || ${list[0]} != 1 ]] || echo 'If it is gone for good, ask recover again with --without.'
         return
       fi
     done

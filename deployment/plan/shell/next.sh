@@ -1,7 +1,9 @@
 # deployment/plan/shell/next.sh: what both forms of the command `next` need. It takes the steps that are due on this machine,
 # and names the machine that follows. `route` has a word SCOPE:STEPS:RELEASES for each stage (deployment/plan/route.ts).
 
-is_past() { is_among "$1" "${shown[@]}" || is_done "$1"; }
+is_shown() { [[ " ${shown[*]:-} " = *" $1 "* ]]; }
+
+is_past() { is_shown "$1" || is_done "$1"; }
 
 take_step() {
   (

@@ -51,7 +51,7 @@ holds() {   # STATE [and STATE]...
   for word in "$@" and; do
     [ "$word" = and ] || { one_state+=("$word"); continue; }
     [ "${#one_state[@]}" = 0 ] || reason=$("${one_state[@]}" 2>&1) ||
-      { echo "${reason:-Not yet: ${one_state[*]}}"; return 1; }
+      { echo "${reason:-Not yet: ${one_state[0]//_/ }.}"; return 1; }
     one_state=()
   done
 }

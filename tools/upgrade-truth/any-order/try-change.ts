@@ -54,7 +54,8 @@ class Trial {
   }
 
   private get rollbacks(): Part[] {
-    return this.desk.runbook.parts.filter((part) => part.isOptional && !JSON.stringify(part).includes('use_backup'));
+    const isRestore = (part: Part): boolean => groupsOf(part).some(({due}) => due?.scope === 'offline');
+    return this.desk.runbook.parts.filter((part) => part.isOptional === true && !isRestore(part));
   }
 
   async run(): Promise<void> {

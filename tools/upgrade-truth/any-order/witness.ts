@@ -1,12 +1,17 @@
 // tools/upgrade-truth/any-order/witness.ts: judges each step that says "done", by the real machines and by what the other steps have said.
 import {readdirSync} from 'node:fs';
-import {call, http} from '../clients.ts';
+import {base64, call, http} from '../clients.ts';
 import type {RealMachine} from '../machines.ts';
 import type {Score} from '../outages/score.ts';
 import {type Result, type Stage, stagesIn, type Workplace} from './workplace.ts';
 
 /** A member has had this long to come to a state of the cluster. */
 const STATE_SECONDS = 15;
+
+interface Versions {
+  readonly storageVersion?: string;
+  readonly etcdcluster?: string;
+}
 
 export class Witness {
   private readonly place: Workplace;
@@ -77,13 +82,11 @@ export class Witness {
   }
 
   /** Undefined: only the files of the steps show that state, or a damaged member can leave it at once. */
-  private holds(machine: RealMachine, state: string, value: string): Promise<boolean> | boolean | undefined {
+  private async holds(machine: RealMachine, state: string, value: string): Promise<boolean | undefined> {
     const {cluster} = this.place;
-    const answers = (text: string, request: () => Promise<unknown>): Promise<boolean> =>
-      cluster.until(state, request, STATE_SECONDS).then(
-        (response) => JSON.stringify(response).includes(text),
-        () => false,
-      );
+    const ask = <T>(request: () => Promise<T>): Promise<T | undefined> =>
+      cluster.until(state, request, STATE_SECONDS).catch(() => undefined);
+    const isOfMinor = (version: string | undefined): boolean => version?.startsWith(`${value}.`) === true;
     switch (state) {
       case 'is_stopped':
         return machine.running === undefined;
@@ -92,11 +95,15 @@ export class Witness {
       case 'has_backup':
         return readdirSync(machine.home).some((file) => this.place.script.split(/\s+/).includes(`backup=${file}`));
       case 'answers':
-        return answers('header', () => call(cluster, machine, 'kv/range', {key: 'AA=='}));
-      case 'is_downgrading':
-        return answers(`ersion":"${value}.`, () => call(cluster, machine, 'maintenance/status'));
-      case 'has_cluster_version':
-        return answers(`"etcdcluster":"${value}.`, async () => JSON.parse((await http(machine, '/version')).text));
+        return (await ask(() => call(cluster, machine, 'kv/range', {key: base64('health')}))) !== undefined;
+      case 'is_downgrading': {
+        const status = await ask(() => call<Versions>(cluster, machine, 'maintenance/status'));
+        return isOfMinor(status?.storageVersion);
+      }
+      case 'has_cluster_version': {
+        const versions = await ask<Versions>(async () => JSON.parse((await http(machine, '/version')).text));
+        return isOfMinor(versions?.etcdcluster);
+      }
       default:
         return undefined;
     }

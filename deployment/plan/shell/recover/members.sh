@@ -7,7 +7,8 @@ is_removed() {   # URLS ID
 stay_down() {   # PEER-URL... Once this member runs, the others may have had their later steps.
   local url
   for url; do
-    [[ " $sure " != *" $url "* && $(port_state "$url") = @(silent|open) ]] && ! is_running || continue
+    [[ " $sure " != *" $url "* && $(port_state "$url") = @(silent|open) ]] || continue
+    ! is_running || return 0
     stop "a member runs at $url, which an earlier step stops." \
       "Run that step there. If that member is already further, set sure='$sure $url'."; return
   done

@@ -37,8 +37,8 @@ runs_one_of() {   # URL FOUND RELEASE... A minor stands for its patches.
 all_run() {   # RELEASE...
   local url found
   for url in ${all//,/ }; do
-    [ "$(port_state "$url")" = open ] && found=$(on_url "$url" field Version) ||
-      { echo "$url does not answer."; return 1; }
+    [ "$(port_state "$url")" = open ] || { echo "$url does not answer."; return 1; }
+    found=$(on_url "$url" field Version) || return
     runs_one_of "$url" "$found" "$@" || return
   done
 }

@@ -25,8 +25,8 @@ own_report() {
   for stage in "${route[@]}"; do
     IFS=: read -r _ steps _ <<<"$stage"
     for one in $steps; do
-      ! { was_done "$one" || is_among "$one" "${shown[@]}"; } || said+="$one "
-      ! is_open "$one" failed || is_among "$one" "${shown[@]}" || said+="failed:$one "
+      ! { was_done "$one" || is_shown "$one"; } || said+="$one "
+      ! is_open "$one" failed || is_shown "$one" || said+="failed:$one "
     done
   done
   [ ! -e "$(notes)/turn" ] || said+='turn '
@@ -36,7 +36,8 @@ own_report() {
 # `stored` has them as they are in the cluster, and `reports` with the newest of this machine.
 read_reports() {   # Sets own_id, listed, stored and reports.
   own_id=$(wal_owner); [ "$own_id" ] || { own_id=$(field MemberID) && own_id=$(printf %x "$own_id"); } || return
-  stored=$(on_any etcdctl get --prefix "$(reports_prefix)") && listed=$(on_any etcdctl member list) || return
+  stored=$(on_any etcdctl get --prefix "$(reports_prefix)") && listed=$(on_any etcdctl member list) &&
+    [ "$listed" ] || return
   reports=$(grep -v "^done $own_id " <<<"$stored")$'\n'$(own_report)
 }
 
@@ -78,7 +79,7 @@ members_where() {   # COMMAND..., which gets the id and the name of each. Prints
   local id member last=''
   while IFS=, read -r id _ member _; do
     "$@" "$id" "${member# }" || continue
-    if [ "$id" = "$leader_id" ]; then last=${member# }; else echo "${member# }"; fi
+    if [ "$id" = "${leader_id:-}" ]; then last=${member# }; else echo "${member# }"; fi
   done <<<"$listed"
   [ ! "$last" ] || echo "$last"
 }

@@ -45,7 +45,8 @@ downgrade() { local said; said=$(is_downgraded "$2") && { [ "$said" = yes ] || e
 is_downgrading() {   # MINOR. Without the job, a member of that minor would not start.
   local url said
   for url in ${all//,/ }; do
-    [ "$(port_state "$url")" = open ] && said=$(on_url "$url" is_downgraded "$1") || continue
+    [ "$(port_state "$url")" = open ] || continue
+    said=$(on_url "$url" is_downgraded "$1") || continue
     [ "$said" = yes ] || stop "the downgrade to $1 is not enabled at $url." \
       'Run the step that enables it, also after a rollback.' || return
   done
