@@ -1,7 +1,7 @@
 // tools/upgrade-truth/any-order/try-change.ts: one upgrade, downgrade or rollback by an operator who keeps no order, while clients write.
 import {Random} from '../../../base/random.ts';
 import {groupsOf, type Part, stepsIn} from '../../../deployment/plan/parts.ts';
-import {buildPast} from '../build-past.ts';
+import {buildPast, memberAt} from '../build-past.ts';
 import {allServe, base64, call} from '../clients.ts';
 import type {RealMachine, RealMachines} from '../machines.ts';
 import {Kubelet} from '../outages/kubelet.ts';
@@ -18,6 +18,8 @@ import {stopIn, Wanderer} from './wanderer.ts';
 
 const ACTION_COUNT = 24;
 const COUNT_MS = 20;
+/** Of the lock, with an election. */
+const LEASE_SECONDS = 260;
 /** The STOPs with which `next` leaves a rollback to the operator. */
 const GONE_BACK = /which goes back|After a rollback|also after a rollback/;
 
@@ -112,11 +114,22 @@ class Trial {
       const {size} = this.writer.acknowledged;
       const {lostCount} = await cluster.until('a read', () => this.writer.keptBy(cluster, machine, size));
       score.judge('writes', lostCount > 0 && `${lostCount} are lost on ${machine.name}`);
-      const lock = {key: base64('etcdsim-upgrade-lock')};
-      const {kvs} = await cluster.until('a read', () => call<{kvs?: unknown}>(cluster, machine, 'kv/range', lock));
-      if (!hasGoneBack) score.judge('lock', kvs !== undefined && 'it is still there');
     }
+    await this.judgeLock();
     score.outcome += `; ends with ${release}, and ${this.writer.acknowledged.size} writes`;
+  }
+
+  /** A step that was interrupted while it held the lock leaves it to its lease. */
+  private async judgeLock(): Promise<void> {
+    const {cluster, score} = this;
+    const isGone = async (): Promise<void> => {
+      const key = base64('etcdsim-upgrade-lock');
+      const {kvs} = await call<{kvs?: unknown}>(cluster, memberAt(cluster, 0), 'kv/range', {key});
+      if (kvs !== undefined) throw new Error('it is still there');
+    };
+    const seconds = score.occurred.has('an interrupted step') ? LEASE_SECONDS : 0;
+    const failure = await cluster.until('the lock', isGone, seconds).catch((error: RealFailure) => error.message);
+    score.judge('lock', failure ?? false);
   }
 
   /** By the numbers. False: it was too late, so the operator has brought a member that was down forward again. */

@@ -39,7 +39,7 @@ const ANY_ORDER_RULES = {
   writes: 'a change of the release loses no acknowledged write',
   prediction: OUTAGE_RULES.prediction,
   next: 'next finishes, or says why it cannot',
-  lock: 'the lock is gone in the end',
+  lock: 'the lock is gone in the end, or when its lease ends',
   end: OUTAGE_RULES.end,
 };
 
