@@ -128,6 +128,7 @@ test('no package requires a newer Node than this one, so npm prints no warning f
     version,
     version,
   ]);
+  expect([dependencies['pg'], optionalDependencies['pg']]).toEqual([undefined, packages['node_modules/pg']?.version]);
 });
 
 test('no package needs an install script: a download or a compiler may be missing where npm runs', () => {

@@ -1,7 +1,6 @@
 // sim/linux/descriptors/time-zones.ts: the files in /usr/share/zoneinfo. Those of the host would make a run depend on the computer, so
 // they are written from a pinned copy of the tz database. RFC 8536, version 1.
-import {createRequire} from 'node:module';
-import type moment from 'moment-timezone';
+import {zoneNamed} from './packed-zones.ts';
 
 const FOLDER = '/usr/share/zoneinfo/';
 const SECONDS = {min: -(2 ** 31), max: 2 ** 31 - 1} as const;
@@ -15,11 +14,8 @@ function bigEndian(...values: readonly number[]): Buffer {
 /** Undefined: the path is no time zone. */
 export function timeZoneFile(path: string): Uint8Array | undefined {
   if (!path.startsWith(FOLDER)) return undefined;
-  // Few programs need it, and loading it takes time.
-  const {tz} = createRequire(import.meta.url)('moment-timezone') as typeof moment;
-  const zone = tz.zone(path.slice(FOLDER.length));
-  if (zone?.name !== path.slice(FOLDER.length)) return undefined;
-  // Offsets are in minutes west of Greenwich, and each period lasts until its entry of `untils`.
+  const zone = zoneNamed(path.slice(FOLDER.length));
+  if (zone === undefined) return undefined;
   const {abbrs, offsets, untils} = zone;
   const periods = offsets.flatMap((west, index) => {
     const begins = Math.max(SECONDS.min, (untils[index - 1] ?? Number.NEGATIVE_INFINITY) / 1_000);

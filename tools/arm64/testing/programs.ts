@@ -27,11 +27,6 @@ export async function writeGuest(name: string, path: string): Promise<void> {
   writeFileSync(path, `${code}\nexports.guest();\n`);
 }
 
-/** The supervisor loads them when a program asks for a time zone. */
-const ZONES = Object.fromEntries(
-  ['node_modules/moment', 'node_modules/moment-timezone'].map((path) => [path, join(ROOT, path)]),
-);
-
 export interface Programs {
   /** Their paths begin with `programs/`. */
   readonly runs: Readonly<Record<string, ProgramRun>>;
@@ -50,7 +45,7 @@ export async function runPrograms(
   const [guest, list] = [`${out}.cjs`, `${out}.json`];
   await writeGuest('guest.ts', guest);
   writeFileSync(list, JSON.stringify(runs));
-  const files = {'guest.cjs': guest, 'runs.json': list, programs: join(folder, 'programs'), ...ZONES};
+  const files = {'guest.cjs': guest, 'runs.json': list, programs: join(folder, 'programs')};
   await runInMachine(parts, machine, {files, script: `${script}\nnode guest.cjs`, out});
   return {out, results: JSON.parse(readFileSync(join(out, 'results.json'), 'utf8'))};
 }
