@@ -1,21 +1,17 @@
 // The manual matches the code, its links work, and it describes today's product only.
-import {existsSync, statSync} from 'node:fs';
-import {join} from 'node:path';
 import {expect, test} from 'vitest';
 import {makeProgram} from '../../cli/program.ts';
 import {wholeHelpOf} from '../../cli/testing/whole-help.ts';
-import {ROOT, sourceFiles} from '../source-files.ts';
-import {generatedFiles, manualPages, readFromRoot} from './generated.ts';
+import {sourceFiles} from '../source-files.ts';
+import {CHAPTERS} from './contents.ts';
+import {generatedFiles, manualPages, readIfThere as read, readFromRoot} from './generated.ts';
+import {anchorsOf, deadLinks} from './links.ts';
 import {withSections} from './markdown.ts';
-import {deadLinks, diaryIn} from './testing/rules.ts';
+import {diaryIn} from './testing/rules.ts';
 
 const pages = manualPages();
 const found = (files, find) => files.flatMap((file) => find(file).map((what) => `${file.path}: ${what}`));
-
-function read(path) {
-  if (!existsSync(join(ROOT, path))) return undefined;
-  return statSync(join(ROOT, path)).isDirectory() ? '' : readFromRoot(path);
-}
+const isDead = (link) => deadLinks({path: 'README.md', text: `[link](${link})`}, read).length > 0;
 
 test('no page or schema is stale: `npm run docs` writes them', async () => {
   const stale = (await generatedFiles()).filter(({path, text}) => readFromRoot(path) !== text);
@@ -28,17 +24,28 @@ test('no link or anchor is dead', () => {
 
 test('pages that the code names exist', () => {
   const code = sourceFiles().filter(({path}) => !path.endsWith('.test.ts'));
-  const named = ({text}) => text.match(/(?<![\w/])docs\/[\w/-]+\.md/g) ?? [];
-  const isMissing = (path) => path !== 'docs/track-record.md' && read(path) === undefined;
+  const named = ({text}) => text.match(/(?<![\w/])docs\/[\w/-]+\.md(?:#[\w-]+)?/g) ?? [];
+  const isMissing = (link) => link !== 'docs/track-record.md' && isDead(link);
   expect(found(code, (file) => named(file).filter(isMissing))).toEqual([]);
 });
 
-test('the README or CONTRIBUTING.md leads to every page', () => {
+test('each link that a release has shipped or printed still works', () => {
+  const links = readFromRoot('tools/docs/released-links.txt').trim().split('\n');
+  expect(links.length).toBeGreaterThan(300);
+  expect(links.filter(isDead)).toEqual([]);
+});
+
+test('no page has an anchor twice', () => {
+  const repeated = ({text}) => anchorsOf(text).filter((anchor, at, all) => all.indexOf(anchor) !== at);
+  expect(found(pages, repeated)).toEqual([]);
+});
+
+test('the sidebar has every page for users, and the README every page outside the folder of the reference', () => {
+  const paths = pages.map(({path}) => path).filter((path) => /^docs\/(reference\/)?[^/]+$/.test(path));
+  const listed = CHAPTERS.flatMap((chapter) => chapter.pages).filter((path) => path.startsWith('docs/'));
+  expect(paths.sort()).toEqual([...listed, 'docs/architecture.md'].sort());
   const readme = readFromRoot('README.md');
-  const paths = pages.map(({path}) => path).filter((path) => /^docs\/[^/]+$/.test(path));
-  expect(paths.length).toBeGreaterThan(10);
-  const listed = readme + readFromRoot('CONTRIBUTING.md');
-  expect(paths.filter((path) => !listed.includes(`](${path})`))).toEqual([]);
+  expect(listed.filter((path) => !path.includes('reference/') && !readme.includes(`](${path})`))).toEqual([]);
 });
 
 test('pages, changelog and help have no date, commit or path outside the repository', () => {

@@ -1,5 +1,5 @@
 // tools/docs/generated.ts: the pages of the manual, and the text that each must have for this code.
-import {readFileSync} from 'node:fs';
+import {existsSync, readFileSync, statSync} from 'node:fs';
 import {join} from 'node:path';
 import {markdownFiles, ROOT, type SourceFile} from '../source-files.ts';
 import {catalogueSections} from './catalogues.ts';
@@ -15,6 +15,12 @@ import {withSources} from './sources.ts';
 
 /** Reads a file by its path from the root. */
 export const readFromRoot = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
+
+/** A folder has no text. */
+export function readIfThere(path: string): string | undefined {
+  if (!existsSync(join(ROOT, path))) return undefined;
+  return statSync(join(ROOT, path)).isDirectory() ? '' : readFromRoot(path);
+}
 
 /** The pages as they are. `known-bugs verify --write` leaves a report in docs/, which git ignores. */
 export const manualPages = (): SourceFile[] =>

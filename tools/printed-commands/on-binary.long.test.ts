@@ -33,7 +33,7 @@ const HISTORY = {
 };
 const WORDS = {BUILD: 'sh build.sh', OLDER_COMMIT: 'older', BROKEN_COMMIT: 'broken', FIXED_COMMIT: 'newer'};
 
-const page = 'docs/explanations.md';
+const page = 'docs/reference/explanations.md';
 const text = readFileSync(join(ROOT, page), 'utf8');
 const ofManual = commandsIn({path: page, text})
   .filter(({command}) => command.startsWith('git bisect'))

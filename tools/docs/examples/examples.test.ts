@@ -15,7 +15,7 @@ const pages = manualPages().filter(({path}) => !/changelog/i.test(path));
 const commands = pages.flatMap(commandsIn);
 
 test('a command of the README or a guide is executed, or has a reason why not', () => {
-  expect(new Set(commands.filter(({isOfGuide}) => isOfGuide).map(({path}) => path)).size).toBe(12);
+  expect(new Set(commands.filter(({isOfGuide}) => isOfGuide).map(({path}) => path)).size).toBeGreaterThan(15);
   const executed = stepsOf(pages).map(({command}) => command);
   const untested = commands.filter(
     (one) => one.isOfGuide && treatmentOf(one) === undefined && !executed.includes(one.command),

@@ -79,7 +79,7 @@ export const OTHER_COMMANDS: Readonly<Record<string, Readonly<Record<string, Tre
     'etcdsim pull-request': notExecuted('it builds etcd twice; cli/pull-request/pull-request.long.test.ts tests it'),
     'etcdsim logs': notExecuted(OF_PULL_REQUEST),
   },
-  'docs/binaries.md': {
+  'docs/data-races.md': {
     CGO_ENABLED: notExecuted('it builds etcd with -race, which takes minutes'),
     'etcdsim campaign': notExecuted('it needs that build; cli/run/data-race.long.test.ts tests a smaller one'),
   },
@@ -87,6 +87,8 @@ export const OTHER_COMMANDS: Readonly<Record<string, Readonly<Record<string, Tre
     'etcdsim replay': notExecuted(
       'it needs two builds of main; cli/records/replay-fix.long.test.ts tests two releases',
     ),
+  },
+  'docs/debugging.md': {
     'go install': notExecuted('.ci/install-delve does that'),
     'etcdsim debug': notExecuted('it needs a build of etcd with DWARF; cli/records/debug.long.test.ts tests it'),
   },
@@ -105,7 +107,7 @@ export const OTHER_COMMANDS: Readonly<Record<string, Readonly<Record<string, Tre
   'docs/upgrades.md': {
     'etcdsim upgrade --to 3.6 --config': notExecuted(OF_OWN_CLUSTER),
   },
-  'docs/outages.md': {
+  'docs/diagnose.md': {
     journalctl: executed(after(`journalctl() { echo ${LOG_LINE}; }`), FINDS_THE_BUG),
     kubectl: executed(after(`kubectl() { echo ${LOG_LINE}; }`), '…3.5.16…'),
     'etcdsim diagnose m1.log': executed(
@@ -118,6 +120,8 @@ export const OTHER_COMMANDS: Readonly<Record<string, Readonly<Record<string, Tre
       FINDS_THE_BUG,
     ),
     'etcdsim diagnose --reproduce': notExecuted('it downloads 3.6, which the local mirror does not have'),
+  },
+  'docs/outages.md': {
     'tar -C /var/lib': notExecuted('it reads the data of this machine; the next command gets such archives'),
     'etcdsim recover': executed(after(...MEMBERS), 'NOTHING TO REPAIR…'),
   },

@@ -1,5 +1,6 @@
 // tools/docs/examples/page-commands.ts: the commands that a page of the manual tells its reader to run.
 import type {SourceFile} from '../../source-files.ts';
+import {isGuide} from '../contents.ts';
 
 export interface PageCommand {
   readonly path: string;
@@ -9,10 +10,7 @@ export interface PageCommand {
   readonly shown?: readonly string[];
   /** Of the first line after the command. */
   readonly outputIndex: number;
-  /**
-   * It is in the README, or between `<!-- guide -->` and `<!-- end of guide -->`. Then it is executed, or has a reason in
-   * other-commands.ts.
-   */
+  /** Then it is executed, or has a reason in other-commands.ts. */
   readonly isOfGuide: boolean;
 }
 
@@ -23,10 +21,9 @@ export function commandsIn({path, text}: SourceFile): PageCommand[] {
   const lines = text.split('\n');
   const commands: PageCommand[] = [];
   let language: string | undefined;
-  let isOfGuide = path === 'README.md';
+  const isOfGuide = isGuide(path);
   for (let index = 0; index < lines.length; index++) {
     let line = lines[index] ?? '';
-    if (/^<!-- (end of )?guide -->$/.test(line)) isOfGuide = !line.includes('end');
     const fence = FENCE.exec(line);
     if (fence !== null) {
       language = language === undefined ? fence[1] : undefined;

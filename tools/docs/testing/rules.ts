@@ -1,29 +1,5 @@
-// tools/docs/testing/rules.ts: what a page must not have: dead links, and traces of the project's past.
-import {posix} from 'node:path';
+// tools/docs/testing/rules.ts: what a page must not have: traces of the project's past.
 import type {SourceFile} from '../../source-files.ts';
-
-const withoutCode = (text: string): string => text.replaceAll(/^```[\s\S]*?^```/gm, '');
-
-/** The anchors that GitHub gives to the headings. */
-const anchorsOf = (text: string): string[] =>
-  [...withoutCode(text).matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) =>
-    heading
-      .toLowerCase()
-      .replaceAll(/[^\p{L}\d _-]/gu, '')
-      .replaceAll(' ', '-'),
-  );
-
-/** Links to files or headings that do not exist. `read` gets a path from the root, and returns undefined if nothing is at that path. */
-export function deadLinks({path, text}: SourceFile, read: (path: string) => string | undefined): string[] {
-  const prose = withoutCode(text).replaceAll(/`[^`\n]*`/g, '');
-  const links = [...prose.matchAll(/\]\(([^)\s]+)\)/g)].map(([, link = '']) => link);
-  return links.filter((link) => {
-    if (/^https?:/.test(link)) return false;
-    const [file = '', anchor] = link.split('#');
-    const target = file === '' ? text : read(posix.join(posix.dirname(path), file));
-    return target === undefined || (anchor !== undefined && !anchorsOf(target).includes(anchor));
-  });
-}
 
 const MONTH = '(?:January|February|March|April|May|June|July|August|September|October|November|December)';
 const DATE = new RegExp(`\\b(?:20\\d\\d-\\d\\d-\\d\\d|\\d+ ${MONTH}|${MONTH} \\d+|(?!May)${MONTH})\\b`, 'g');
