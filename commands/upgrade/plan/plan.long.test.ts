@@ -328,7 +328,9 @@ describe.runIf(HAS_BINARIES).concurrent('three static pods on their way to 3.6',
     await on.run(next, '3.3');
     const back = operatorFor(manifestOf(next), {way: 'back', members: ['cp2']});
     await on.call(next, 'stop_member');
-    for (const part of [1, 2]) await back.follow(part);
+    await back.follow(1);
+    // This plan does not know that cp1 has moved too.
+    await expect(back.follow(2)).rejects.toThrow(`step 2.3 is for members that run 3.5, and ${moved.client} runs`);
     expect(next.starts.map((start) => start.split(' ')[0])).toEqual(['3.5.16', '3.6.18', '3.5.16']);
   });
 
