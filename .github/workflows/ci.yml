@@ -58,3 +58,8 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         if: matrix.stage == 'services'
       - run: .ci/run "$STAGE"
+      - uses: actions/upload-artifact@v6
+        if: matrix.stage == 'site'
+        with:
+          name: site
+          path: out/site

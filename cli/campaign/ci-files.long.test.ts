@@ -47,7 +47,8 @@ describe.runIf(programs !== undefined)('the checks', () => {
       return {status, output: stdout + stderr};
     };
     const files = names.filter((name) => name.startsWith(start)).map(withTags);
-    if (start === 'github') files.push(join(import.meta.dirname, '../../.github/workflows/ci.yml'));
+    if (start === 'github')
+      files.push(...['ci', 'site'].map((name) => join(import.meta.dirname, `../../.github/workflows/${name}.yml`)));
     expect(check(files)).toEqual({status: 0, output: expect.not.stringContaining('WARN')});
     const broken = join(folder, 'broken.yml');
     writeFileSync(broken, readFileSync(files[0], 'utf8').replace(right, wrong));

@@ -10,14 +10,12 @@ import {temporaryFolder} from '../../deployment/files/temporary-folder.ts';
 import {manualPages, readIfThere} from '../docs/generated.ts';
 import {deadLinks} from '../docs/links.ts';
 import {runTool} from '../run-tool.ts';
-import {ROOT} from '../source-files.ts';
-import {sidebar, writePages} from './pages.ts';
+import {SITE, sidebar, writePages} from './pages.ts';
 import {makeReports} from './reports.ts';
 
 const HERE = import.meta.dirname;
 /** Below this package, so that the pages find Vue in its node_modules. */
 const SOURCES = join(HERE, 'out');
-const SITE = join(ROOT, 'out/site');
 const VITEPRESS = join(HERE, 'node_modules/vitepress');
 
 const succeeds = (program: string, ...args: readonly string[]): boolean =>

@@ -7,7 +7,9 @@ import {manualPages, readFromRoot} from '../docs/generated.ts';
 import {linksIn} from '../docs/links.ts';
 import {ROOT, type SourceFile} from '../source-files.ts';
 
-const sitePathOf = (path: string): string => (path === 'README.md' ? 'index.md' : path);
+export const SITE = join(ROOT, 'out/site');
+
+export const sitePathOf = (path: string): string => (path === 'README.md' ? 'index.md' : path);
 const titleOf = (path: string): string =>
   path === 'README.md' ? 'What is etcdsim?' : (/^# (.*)/m.exec(readFromRoot(path))?.[1] ?? path).replaceAll('`', '');
 

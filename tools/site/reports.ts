@@ -17,11 +17,13 @@ interface Report {
   readonly commands: readonly string[];
   /** What its output must say. */
   readonly says: string;
+  /** Its seeds are random tests, so another version of etcdsim could find something else with them. */
+  readonly needsKnownBugs?: boolean;
 }
 
 const RELEASES = ['3.3.25', '3.4.23'] as const;
 
-export const REPORTS: readonly Report[] = [
+const REPORTS: readonly Report[] = [
   {
     name: 'failure',
     commands: [
@@ -31,8 +33,9 @@ export const REPORTS: readonly Report[] = [
   },
   {
     name: 'night',
-    commands: ['etcdsim campaign power-loss --release 3.3.25 --members 1 --seeds 1..40 --fail-on new --out out'],
+    commands: ['etcdsim campaign power-loss --release 3.3.25 --members 1 --seeds 1..27 --fail-on new --out out'],
     says: '#14370',
+    needsKnownBugs: true,
   },
   {
     name: 'pull-request',
@@ -52,7 +55,7 @@ export const REPORTS: readonly Report[] = [
   {
     name: 'recovery',
     commands: [
-      'etcdsim run healthy --seed 1 --members 3 --release 3.5.16',
+      'etcdsim run healthy --seed 1 --members 3 --release 3.5.16 --out etcdsim-out',
       'etcdsim data-dir export etcdsim-out/healthy-1/run.json m1 --member m1',
       'etcdsim recover m1 --release 3.5.16 --without m2,m3 --out out/index.html',
     ],
@@ -67,12 +70,15 @@ function oldBinaries(): string[] {
   throw new InputError(`the report of a pull request needs old releases; run: .ci/install-etcd ${RELEASES.join(' ')}`);
 }
 
+/** The cause of a known bug is named after its issue. */
+const hasOnlyKnownBugs = (causes: string): boolean => readdirSync(causes).every((name) => /^\d+$/.test(name));
+
 /** Writes the pages of each report into `target`/NAME. `work`: an empty folder. */
 export function makeReports(work: string, target: string): void {
   const [change = '', base = ''] = oldBinaries();
   const PATH = `${join(ROOT, 'bin')}${delimiter}${process.env['PATH']}`;
   const env = {...process.env, PATH, NO_COLOR: '1', XDG_CACHE_HOME: join(work, 'cache')};
-  for (const {name, commands, says} of REPORTS) {
+  for (const {name, commands, says, needsKnownBugs} of REPORTS) {
     const cwd = join(work, name);
     mkdirSync(join(cwd, 'out'), {recursive: true});
     cpSync(change, join(cwd, 'change/etcd'));
@@ -80,6 +86,7 @@ export function makeReports(work: string, target: string): void {
     const script = commands.join(' && ');
     const {status, stdout, stderr} = spawnSync('sh', ['-c', script], {cwd, env, encoding: 'utf8'});
     assert(status === EXIT_VIOLATION && stdout.includes(says), `the report ${name} says ${says}`, stdout + stderr);
+    assert(!needsKnownBugs || hasOnlyKnownBugs(join(cwd, 'out/causes')), `the report ${name} has only public bugs`);
     const program = nameIn({checkout: ROOT, folder: cwd, env});
     const pages = readdirSync(join(cwd, 'out'), {recursive: true, encoding: 'utf8'}).filter((path) =>
       path.endsWith('.html'),

@@ -32,7 +32,7 @@ test('each entry of other-commands.ts applies to a command', () => {
 
 test('etcdsim knows the commands and options of all pages', async () => {
   const inSentences = pages.flatMap(({path, text}) =>
-    [...text.matchAll(/`([^`\n]*\betcdsim [^`\n]*)`/g)].map(([, command]) => ({path, command, isInSentence: true})),
+    [...text.matchAll(/`([^`\n]+)`/g)].map(([, command]) => ({path, command, isInSentence: true})),
   );
   const rejected = [];
   let count = 0;

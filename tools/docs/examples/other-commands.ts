@@ -63,6 +63,7 @@ const FLEET = fleetOf({'team-a': {release: '3.5.16', memberCount: 3}, 'team-b': 
 const RENDER = `printf %s ${shellWord(FLEET)} >rendered.yaml`;
 
 const OF_PULL_REQUEST = 'it needs a failed campaign on two builds of etcd, which takes minutes';
+const OF_CHECKOUT = 'it needs a checkout of etcd, whose build and campaign take minutes';
 const OF_GO_TESTS = 'it needs the tests of etcd; cli/stress/stress.long.test.ts tests it on a small package';
 const OF_OWN_CLUSTER = 'it needs the manifest and the data of a cluster, and tries upgrades for minutes';
 
@@ -79,11 +80,25 @@ export const OTHER_COMMANDS: Readonly<Record<string, Readonly<Record<string, Tre
     'etcdsim pull-request': notExecuted('it builds etcd twice; cli/pull-request/pull-request.long.test.ts tests it'),
     'etcdsim logs': notExecuted(OF_PULL_REQUEST),
   },
+  'docs/campaigns.md': {
+    'make build': notExecuted(OF_CHECKOUT),
+    'etcdsim campaign all --binary': notExecuted(OF_CHECKOUT),
+  },
+  'docs/binaries.md': {
+    'etcdsim campaign': notExecuted(OF_CHECKOUT),
+    'docker pull': notExecuted('it needs Docker and a registry'),
+    'etcdsim run swarm --binary etcd-image.tar': notExecuted('it needs the image of the previous command'),
+  },
+  'docs/clients.md': {
+    etcdsim: notExecuted('it needs a build with its driver; cli/campaign/driver.long.test.ts tests both'),
+  },
   'docs/data-races.md': {
     CGO_ENABLED: notExecuted('it builds etcd with -race, which takes minutes'),
     'etcdsim campaign': notExecuted('it needs that build; cli/run/data-race.long.test.ts tests a smaller one'),
   },
   'docs/explanations.md': {
+    'cp -r bin': notExecuted(OF_CHECKOUT),
+    'make build': notExecuted(OF_CHECKOUT),
     'etcdsim replay': notExecuted(
       'it needs two builds of main; cli/records/replay-fix.long.test.ts tests two releases',
     ),
