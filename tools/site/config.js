@@ -13,6 +13,10 @@ export const configOf = (sidebar, base) => ({
   markdown: {
     anchor: {slugify: slugOf},
     config(markdown) {
+      // VitePress gives only a fenced block its frame, its scroll bar and its button to copy.
+      markdown.core.ruler.push('indented-commands', ({tokens}) => {
+        for (const token of tokens) if (token.type === 'code_block') Object.assign(token, {type: 'fence', info: 'sh'});
+      });
       // Vue would evaluate `{{ }}` in inline code, and workflows have that.
       const render = markdown.renderer.rules.code_inline;
       markdown.renderer.rules.code_inline = (...args) => render(...args).replace('<code', '<code v-pre');
