@@ -72,11 +72,11 @@ export const LIMITS = {
     what: 'requests and other actions of a case, including the operations of `traffic`',
   },
   caseTime: {value: 24 * HOUR, unit: 'seconds', what: 'the virtual time of a case'},
-  caseBusyTime: {value: 10, unit: 'seconds', what: 'the CPU time for which the code of a case runs without waiting'},
+  caseBusyTime: {value: 10, unit: 'seconds', what: 'the CPU time that the code of a case may use without waiting'},
   // The record contains them.
   programFiles: {value: 16 * MIB, unit: 'bytes', what: 'all files of a Go program that runs next to binaries'},
   // One line of the journal has it, in base64.
-  servedFile: {value: 256 * MIB, unit: 'bytes', what: 'each file of the first state of a served cluster'},
+  servedFile: {value: 256 * MIB, unit: 'bytes', what: 'each file of the data with which a served cluster starts'},
   servedPart: {
     value: 64 * MIB,
     unit: 'bytes',

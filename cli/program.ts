@@ -111,7 +111,7 @@ function addFilesOfRecords(program: Command): void {
     const name = command.name();
     if (['explain', 'bug-report', 'cause', 'accept'].includes(name)) {
       command
-        .option('--case <file>', 'the case of the record, which may then be executed')
+        .option('--case <file>', 'allow etcdsim to execute this case file, which the recorded run used')
         .hook('preAction', async () => {
           const {case: file} = command.opts<{readonly case?: string}>();
           if (file !== undefined) await (await import('../library/file/load-case.ts')).loadCases(file);
@@ -119,7 +119,7 @@ function addFilesOfRecords(program: Command): void {
     }
     if (!OF_BINARIES.includes(name)) continue;
     const option = binaryOption(
-      `a binary or Go program of the record, which may then be executed${name === 'replay' ? '; with another build of etcd, of a tool or of your program: is the failure fixed there?' : ''}`,
+      `allow etcdsim to execute this binary or Go program, which the recorded run used${name === 'replay' ? '; or give another build of etcd, of a tool or of your program, to check whether it fixes the failure' : ''}`,
     );
     command.addOption(option).hook('preAction', async () => {
       const {binary} = command.opts<{readonly binary?: readonly string[]}>();
@@ -197,7 +197,10 @@ function addReplay(program: Command): void {
     .option('--member <name>', 'with --trace: only what this member did, sent and received, as in m2')
     .option('--kind <text>', 'with --trace: only lines that have these words, as in MsgApp or "disk sync"')
     .option('--last <n>', 'with --trace: only the last n of these lines')
-    .option('--bisect', 'with --binary, for `git bisect run`: exit with 125 if there is no result, or another failure')
+    .option(
+      '--bisect',
+      'with --binary, for `git bisect run`: exit with 125 if the result is undecided, or the run fails in a different way',
+    )
     .on('option:bisect', skipCommitsWithoutResult)
     .hook('preAction', async (command) => {
       const {bisect, binary} = command.opts<{readonly bisect?: boolean; readonly binary?: readonly string[]}>();
@@ -294,11 +297,13 @@ function addCompare(program: Command): void {
     .command('compare')
     .description('send the same requests to a real etcd and a simulated cluster; report differences')
     .optionsGroup('Clusters:')
-    .addOption(binaryOption('an etcd to run on the virtual clock, and that of the minor before for upgrades'));
+    .addOption(
+      binaryOption('an etcd to run on the virtual clock; to compare upgrades, also give the previous minor release'),
+    );
   addRealTime(command, 'an etcd to run in real time; its path alone is enough')
     .option('--release <x.y.z>', 'etcd release to simulate (default: that of the binary)')
     .option('--members <1|3>', 'number of members of each cluster', '1')
-    .option('--older <path>', 'an etcd binary of the minor before: some sequences start with it and upgrade')
+    .option('--older <path>', 'an etcd binary of the previous minor release: some sequences start with it and upgrade')
     .addOption(new Option('--self', 'compare two real clusters, to see what may differ').hideHelp())
     .optionsGroup('Sequences:')
     .option('--seed <n>', 'seed of the sequence (default: random, and printed)')

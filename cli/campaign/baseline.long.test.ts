@@ -114,8 +114,8 @@ test.runIf(current.size > 1)('two minors are compared in a small heap, and the c
   const runs = 'healthy --members 1 --for 100ms --seeds 1..1 --jobs 1 --diff minors.diff --out minors'.split(' ');
   const env = {NODE_OPTIONS: '--max-old-space-size=500'};
   const {code, stdout, stderr} = await startEtcdsim(['campaign', ...runs, ...builds], cwd, env).end();
-  expect([code, stdout.replace(/\s+/g, ' ')], stderr).toEqual([0, expect.stringContaining('too much to aim at')]);
+  expect([code, stdout.replace(/\s+/g, ' ')], stderr).toEqual([0, expect.stringContaining('too much to focus on')]);
   const baseline = readManifest(join(cwd, 'minors'))?.spec.baseline;
   expect([baseline?.changed, baseline?.diff]).toEqual([[], undefined]);
-  expect(readFileSync(join(cwd, 'minors/summary.md'), 'utf8')).toContain('the search was not aimed');
+  expect(readFileSync(join(cwd, 'minors/summary.md'), 'utf8')).toContain('the search was not focused');
 });

@@ -67,18 +67,18 @@ function requireSameDetector(tested: Build, baseline: Build): void {
 }
 
 function differenceText(compared: BuildComparison, baseline: Build, change: Change): string {
-  const aim = change.changed.length === 0 ? ', so the search is not aimed' : '';
+  const aim = change.changed.length === 0 ? ', so the search is not focused' : '';
   if (compared.kind === 'same-file') return `the baseline is the same file${aim}. Did both paths get the same commit?`;
   if (compared.kind === 'other-go')
     return (
       `it was built with ${compared.go} and the baseline with ${compared.baselineGo}, so their functions cannot be ` +
-      'compared, and the search is not aimed. Unless that is your change, build both with the same Go'
+      'compared, and the search is not focused. Unless that is your change, build both with the same Go'
     );
   const {edited, moved} = compared;
   const from = `from the baseline, ${named(baseline)}`;
   const differ = ({length}: readonly string[]): string => counted(length, 'function differs', 'functions differ');
   if (edited.length + moved.length === 0) return `no function differs ${from}${aim}`;
-  const tooMany = change.isTooDifferent === true ? `. That is too much to aim at${aim}` : '';
+  const tooMany = change.isTooDifferent === true ? `. That is too much to focus on${aim}` : '';
   if (edited.length === 0) return `${differ(moved)} ${from}, but only in offsets${tooMany}`;
   const others = moved.length === 0 ? '' : `; in ${counted(moved.length, 'other')}, only offsets have moved`;
   return `${differ(edited)} ${from}${others}${tooMany}`;
@@ -92,6 +92,6 @@ function diffNotes(change: Change): string[] {
   const found =
     fileCount === 0
       ? 'no changed line with code was found in the binary'
-      : `the search is aimed at ${counted(lines.length, 'changed line')} with code, in ${counted(fileCount, 'file')}`;
+      : `the search is focused on ${counted(lines.length, 'changed line')} with code, in ${counted(fileCount, 'file')}`;
   return [found, ...diff.warnings.map((warning) => `warning: ${warning}`)];
 }

@@ -210,6 +210,6 @@ test.each([
   writeLastBuild(at('state'), lastBuild('old'));
   const shards = indexes.map((index) => shard(index, {spec: {nightlyChange}, file: {ended}}));
   for (const folder of shards) writeLastBuild(folder, lastBuild('new'));
-  expect((await merge(...shards)).stdout).toContain('aimed at: 1 function changed since etcd 3.7.5');
+  expect((await merge(...shards)).stdout).toContain('focused on: 1 function changed since etcd 3.7.5');
   expect(readLastBuild(at('state')).build.sha256).toBe(expected);
 });

@@ -69,8 +69,8 @@ function addMerge(campaign: Command, exits: Exits): void {
       '--min-runs <n>',
       "do not pass with fewer runs in all shards together (default: the sum of the shards' values)",
     )
-    .option('--require-all', 'do not pass unless every scenario and case has run in some shard, or was skipped')
-    .option('--time <duration>', 'time for the causes that no shard has explained', '2m')
+    .option('--require-all', 'pass only if every scenario and case that is not skipped has run in at least one shard')
+    .option('--time <duration>', 'time limit for explaining the failures that no shard has explained', '2m')
     .addOption(jobsOption())
     .addHelpText(
       'after',
@@ -115,11 +115,11 @@ function addChange(campaign: Command): void {
   campaign
     .option(
       '--diff <file>',
-      'aim at the lines that this unified diff changes, and report those that never ran; - reads standard input',
+      'focus the search on the lines that this unified diff changes, and report those that never ran; - reads standard input',
     )
     .option(
       '--git-range <a..b>',
-      'aim at the lines that differ between two commits in the current folder, as in origin/main...HEAD',
+      'focus the search on the lines that differ between two commits in the current folder, as in origin/main...HEAD',
     );
 }
 
@@ -127,15 +127,21 @@ function addLimits(campaign: Command): void {
   campaign
     .option(
       '--time <duration>',
-      'end the command after this time, explanations included (default: 10m without --seeds)',
+      'stop after this time, which includes explaining failures (default: 10m without --seeds)',
     )
     .addOption(seedsOption('default: those that --id selects'))
-    .option('--id <text>', 'selects the seeds (default: GITHUB_RUN_ID or CI_PIPELINE_ID, else a new id)')
+    .option(
+      '--id <text>',
+      'any text, from which the seeds are derived (default: GITHUB_RUN_ID or CI_PIPELINE_ID, else a new id)',
+    )
     .option('--shard <i/n>', "this machine's part of the seeds, as in 3/16")
     .addOption(new Option('--guided', 'has no effect: every campaign divides its work by weights').hideHelp())
-    .option('--stop-after <n>', 'stop after this number of causes that fail the job', '10')
+    .option('--stop-after <n>', 'stop after finding this many root causes that fail the job', '10')
     .option('--min-runs <n>', 'do not pass with fewer runs (default: one run of each scenario)')
-    .option('--require-all', 'even with --min-runs, do not pass unless every scenario and case has run, or was skipped')
+    .option(
+      '--require-all',
+      'pass only if every scenario and case that is not skipped has run at least once, even with --min-runs',
+    )
     .addOption(queueOption('hand the runs to `etcdsim worker` processes on other machines, through this database'))
     .addOption(jobsOption('all cores, or 1 with --real-time'));
 }
@@ -154,7 +160,7 @@ function addCluster(campaign: Command): void {
     .option('--members <n>', 'number of initial members, from 1 to 9')
     .option('--for <duration>', 'length of the phase with faults in each run, as in 30s')
     .option('--plan <file>', 'run the plan in this file with each seed')
-    .option('--no-exemptions', 'also send requests that trigger known bugs of etcd, and tolerate none of those bugs')
+    .option('--no-exemptions', 'also send requests that trigger known bugs of etcd, and report those bugs as failures')
     .option('--set <path=value>', 'change a field of the plans; can be repeated', collect, [])
     .addOption(listedOption('--plant <name>', 'enable a deliberate defect', plants));
 }

@@ -11,11 +11,11 @@ const targets = [
   {scenario: 'swarm'},
   {scenario: 'a.case.ts', takesTurns: true},
 ];
-const AIMED = 'aimed at 1 function changed since etcd 3.7.4 (SHA-256 old), with 50 % of the work: wal.changed';
+const AIMED = 'focused on 1 function changed since etcd 3.7.4 (SHA-256 old), with 50 % of the work: wal.changed';
 
 test.each([
   ['stays aimed while experiments are left', 'second', false, AIMED],
-  ['is not aimed after their end', 'second', true, 'not aimed at a change: the last campaign had the same build'],
+  ['is not aimed after their end', 'second', true, 'not focused on a change: the last campaign had the same build'],
   ['is aimed as before if its night runs again', 'first', true, AIMED],
 ])('the same build %s', (_, id, hasEnded, note) => {
   const spec = fakeSpec({id, targets, overrides: [buildOverride('3.7.5', build)]});

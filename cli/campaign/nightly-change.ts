@@ -83,8 +83,8 @@ export function openChangeOf(
 /** For the log. */
 export function aimNotes(spec: CampaignSpec, tonight: Tonight | undefined): string[] {
   const aim = aimOf(spec);
-  if (aim !== undefined) return [`aimed at ${aimText(aim)}`, ...throughNotes(spec.nightlyChange)];
-  return tonight === undefined ? [] : [`not aimed at a change: ${tonight.reason}`];
+  if (aim !== undefined) return [`focused on ${aimText(aim)}`, ...throughNotes(spec.nightlyChange)];
+  return tonight === undefined ? [] : [`not focused on a change: ${tonight.reason}`];
 }
 
 /** For the log. */

@@ -13,13 +13,16 @@ export function addWorker(program: Command, exits: Exits): void {
   const worker = program
     .command('worker')
     .description('execute runs for a campaign that was started with --queue')
-    .argument('[case...]', 'the cases with code that the campaign has; they are matched by their contents')
+    .argument(
+      '[case...]',
+      'copies of the case files with code that the campaign runs; they are matched by their contents',
+    )
     .addOption(queueOption('the database of the campaign').makeOptionMandatory())
     .addOption(binaryOption('an etcd that the campaign runs on the virtual clock'))
     .option('--baseline <path>', 'the baseline of the campaign, which its experiments need');
   addRealTime(worker, 'an etcd that the campaign runs in real time; may be repeated')
     .addOption(jobsOption('all cores, or 1 for real binaries'))
-    .option('--wait <duration>', 'end if no campaign is running for this time', '5m')
+    .option('--wait <duration>', 'exit if no campaign has been running for this long', '5m')
     .addHelpText('after', AFTER)
     .action(exits(async (cases: string[], given) => (await import('./worker-command.ts')).workerCommand(cases, given)));
 }

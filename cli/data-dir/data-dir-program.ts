@@ -25,9 +25,9 @@ export function addDataDir(program: Command, exits: Exits): void {
       '<path>',
       'a data directory, a folder of WAL segments or one of them, a snapshot file, a db file, or a .snap file',
     )
-    .option('--wal-dir <dir>', 'the log of the data directory, if the member has it in another folder')
+    .option('--wal-dir <dir>', 'the WAL directory, if it is outside the data directory')
     .option('--list', 'print all details and every entry of the log, with keys and values')
-    .option('--full', 'like --list, with long keys and values of logged requests completely')
+    .option('--full', 'like --list, but do not shorten long keys and values of logged requests')
     .option('--json', 'print one JSON document')
     .addHelpText('after', '\nExample: etcdsim data-dir inspect /var/lib/etcd')
     .allowExcessArguments()
@@ -60,7 +60,7 @@ export function addDataDir(program: Command, exits: Exits): void {
     .argument('<path...>', 'a snapshot file or a database, or the data directories of the members of a cluster')
     .option(
       '--wal-dir <dir>',
-      'the log of a member that has it in another folder; repeat it for each directory',
+      'a WAL directory that is outside its data directory; repeat it for each data directory',
       collect,
       [],
     )

@@ -11,7 +11,7 @@ export function addKnownBugs(program: Command, exits: Exits): void {
     .command('known-bugs')
     .alias('errata')
     .description('list, explain and reproduce the known bugs of etcd')
-    .option('--release <x.y.z>', 'only those of this release')
+    .option('--release <x.y.z>', 'list only the bugs of this release')
     .option('--json', 'print one JSON document')
     .addHelpText('after', '\nExample: etcdsim known-bugs find 15271 --release 3.5.7')
     .action(exits(async (given) => (await import('./known-bugs-list.ts')).knownBugsCommand(given)));

@@ -20,46 +20,55 @@ const CAUSES = 'failOn';
 
 const FAIL_ON = {
   any: {form: 'any', meaning: 'every root cause (default without --baseline)', field: CAUSES},
-  new: {form: 'new', meaning: 'only causes that neither an earlier campaign nor the baseline had', field: CAUSES},
+  new: {
+    form: 'new',
+    meaning: 'only root causes that were found neither in an earlier campaign nor in the baseline',
+    field: CAUSES,
+  },
   undecided: {
     form: 'undecided',
-    meaning: 'new causes, and those that the baseline may have too (by default they give exit code 3)',
+    meaning:
+      'new root causes, and also those that may or may not occur in the baseline (by default these give exit code 3)',
     field: CAUSES,
   },
   behaviour: {
     form: 'changed-behaviour',
-    meaning: 'for a refactoring, any difference from the baseline that a client or the stored data shows',
+    meaning: 'any difference from the baseline in the responses or the stored data, to test a refactoring',
     field: 'sameBehaviour',
     old: '--same-behaviour',
   },
-  cost: {form: 'cost', meaning: 'a warning about a cost', field: 'failOnCost'},
+  cost: {form: 'cost', meaning: 'a warning that your build uses more resources than the baseline', field: 'failOnCost'},
   warning: {
     form: 'warning',
-    meaning: 'a mistake in the requests of your program',
+    meaning: 'any warning about a likely mistake in the requests of your program',
     field: 'failOnWarning',
     old: '--fail-on-warning',
   },
   difference: {
     form: 'difference=WHAT',
-    meaning: 'this difference of a binary from the model',
+    meaning: 'the named difference between a binary and the model',
     field: 'failOnDifference',
     old: '--fail-on-difference <what>',
   },
   notice: {
     form: 'notice',
     meaning:
-      "a patch that etcd's guide demands first, a known bug that only the target has, or TLS that was not examined",
+      "etcd's upgrade guide requires a newer patch first, the target has a known bug that your release does not have, or a certificate could not be inspected",
     field: 'failOnNotice',
   },
   newerPatch: {
     form: 'newer-patch',
-    meaning: 'a patch of the target that is newer than this etcdsim; this asks the server of releases',
+    meaning: 'etcd has published a patch of the target that this etcdsim does not know (contacts the release server)',
     field: 'failOnNewerPatch',
   },
-  race: {form: 'race=FUNCTIONS', meaning: 'this data race, and no other one', field: 'failOnRace'},
+  race: {
+    form: 'race=FUNCTIONS',
+    meaning: 'the data race between these functions; other data races are ignored',
+    field: 'failOnRace',
+  },
   finding: {
     form: 'finding=WHAT',
-    meaning: 'this finding, such as a crash of a proxy, and no other one of those that let a run go on',
+    meaning: 'the named finding, such as a crash of a proxy; other findings that do not stop a run are ignored',
     field: 'failOnFinding',
   },
 } as const satisfies Record<string, Value>;
@@ -72,25 +81,26 @@ const isFree = (form: string): boolean => form === FILE || form === NAME;
 const ACCEPT = {
   file: {
     form: FILE,
-    meaning: 'the causes in one file, whose lines `etcdsim known-bugs accept` prints',
+    meaning: 'the root causes listed in this file; `etcdsim known-bugs accept` prints the line for a failure',
     field: 'accept',
   },
   name: {
     form: NAME,
-    meaning: 'the condition or notice that the answer names so; CLUSTER:NAME is only for that cluster',
+    meaning:
+      'a condition or notice, by the name that the output shows for it; CLUSTER:NAME accepts it for one cluster only',
     field: 'acceptedNames',
     isRepeatable: true,
   },
   warning: {
     form: 'warning=RULE',
-    meaning: 'this mistake in the requests of your program',
+    meaning: 'warnings of this rule about the requests of your program',
     field: 'ignoreWarning',
     isRepeatable: true,
     old: '--ignore-warning <rule>',
   },
   config: {
     form: 'config=KEY',
-    meaning: 'a key of --config that the answer has not understood, and that you have checked',
+    meaning: 'a setting in --config that etcdsim does not understand, and that you have checked yourself',
     field: 'harmless',
     isRepeatable: true,
     old: '--harmless <key>',

@@ -44,9 +44,12 @@ export const queueOption = (description: string): Option =>
 /** The releases through which a scenario takes its cluster, and the cluster's history; release-path.ts reads them. */
 export const pathOptions = (): Option[] => [
   new Option('--path <a,b,…>', 'upgrade path: releases in order, as in 3.4.23,3.5.16,3.6'),
-  new Option('--from <release>', 'with --to, in place of --path: its first release'),
-  new Option('--via <a,b,…>', 'releases between them (default: the newest patch of each minor between)'),
-  new Option('--to <release>', 'its last release'),
+  new Option('--from <release>', 'the release to upgrade from; use it with --to, in place of --path'),
+  new Option(
+    '--via <a,b,…>',
+    'intermediate releases between --from and --to (default: the newest patch of each minor between)',
+  ),
+  new Option('--to <release>', 'the release to upgrade to; use it with --from'),
   ...withOldName(
     listedOption('--cluster-history <name>', 'what happened to the cluster before the upgrade', HISTORY_NAMES),
     '--history',
@@ -57,7 +60,7 @@ export const pathOptions = (): Option[] => [
 export const binaryOption = (purpose: string): Option =>
   new Option(
     '--binary <path>',
-    `${purpose}: a release to download (3.7.4, or previous for the minor before another binary), a path or a saved image; may be repeated`,
+    `${purpose}. The value is a path, a saved image, or a release to download (3.7.4, or "previous" for the minor release before another binary); may be repeated`,
   ).argParser(collect);
 
 /** `--real-time`. Unlike `--binary`, it runs etcd as ordinary processes, so no run can be repeated. */
@@ -75,14 +78,20 @@ export function addProgramOptions(command: Command): void {
     .optionsGroup('With --binary, a Go program after -- is a client on the virtual clock:')
     .option('--env <name=value>', 'an environment variable of the program; may be repeated', collect)
     .option('--file <path>', 'a file or folder that the program can read; may be repeated', collect)
-    .option('--service', 'the program is a server: it is restarted if it exits, and ends with SIGTERM')
-    .option('--replicas <n>', 'run this number of servers; {replica} in arguments and variables is the number of each')
-    .option('--local-ports <a,b,…>', 'these ports of localhost lead to m1, m2 and so on, besides 2379');
+    .option('--service', 'the program is a server: restart it if it exits, and stop it with SIGTERM at the end')
+    .option(
+      '--replicas <n>',
+      'run this many copies of the server; {replica} in arguments and variables is replaced by the number of the copy',
+    )
+    .option(
+      '--local-ports <a,b,…>',
+      'more ports of localhost at which the program reaches m1, m2 and so on, besides 2379',
+    );
   const put = new Option('--put <key=value>', 'put this key before the program starts; may be repeated');
   addWithOldName(command, put.argParser(collect), '--key');
   command
     .optionsGroup('TLS for that program:')
     .option('--cert-file <file>', 'the members serve the program with TLS and this certificate, for localhost')
     .option('--key-file <file>', 'the key of that certificate')
-    .option('--trusted-ca-file <file>', 'the members demand a client certificate of this CA');
+    .option('--trusted-ca-file <file>', 'the members require a client certificate signed by this CA');
 }

@@ -32,10 +32,10 @@ export function addPullRequest(program: Command, exits: Exits): void {
       '--build <command>',
       'your shell command that builds etcd; it runs at both commits, in a temporary worktree',
     )
-    .option('--built <path>', 'the etcd that this command makes (default: bin/etcd)')
+    .option('--built <path>', 'the path of the etcd binary that --build produces (default: bin/etcd)')
     .option(
       '--base <ref>',
-      'the branch or commit that the change is for (default: that of the pull request in CI, else the nearest of the default and release branches)',
+      'the branch or commit into which the change will be merged (default: in CI, the base of the pull request; else the nearest of the default and release branches)',
     )
     .action(
       exits(async (names: string[], given) =>

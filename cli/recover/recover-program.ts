@@ -14,20 +14,20 @@ export function addRecover(program: Command, exits: Exits): void {
   const recover = program
     .command('recover')
     .description('try the recoveries of a broken cluster on copies, and print the steps of the one that loses least')
-    .argument('<path...>', "the members' data directories, backups and logs, also packed. They are only read")
+    .argument('<path...>', "the members' data directories, backups and logs, or archives of them. They are only read")
     .option(
       '--config <file>',
-      'how the members are started, as for upgrade; the steps then fit. You can repeat the option',
+      'how the members are started, as for upgrade, so that the steps match your deployment. You can repeat the option',
       collect,
       [],
     )
     .option('--without <names>', 'leave out these members, whose machines are gone, as in m2,m3', collect, [])
     .option('--release <x.y.z>', 'release of the members (default: what the logs, the image or the data show)')
-    .addOption(binaryOption('the etcd of the members, which then tries the recoveries in place of the model'))
+    .addOption(binaryOption('try the recoveries with the etcd binary of your members, in place of the model'))
     .option('--rehearse', 'also execute the steps on real servers, with isolated copies; needs --binary');
   const recovery = new Option(
     '--recovery <name>',
-    'print the steps of this recovery, or keep this side of diverged members',
+    'print the steps of this recovery; if members have diverged, this chooses whose data to keep',
   );
   addAccept(addWithOldName(recover, recovery, '--use'), ['config'])
     .option('--out <file|dir>', 'also write a page (FILE.html, or DIR/recover.html)')

@@ -50,11 +50,11 @@ function addSeeds(run: Command): void {
     .addOption(seedsOption())
     .option(
       '--time <duration>',
-      'end after this time, explanations included, as in 20m; without --seeds: run all seeds from 1',
+      'stop after this time, which includes explaining failures, as in 20m; without --seeds, run seeds 1, 2, 3 and so on',
     )
     .option('--max-failures <n>', 'stop after this number of failed runs (violation or error)')
     .addOption(jobsOption('all cores, half of them for a few runs, or 1 with --real-time'))
-    .option('--guided', 'report what the runs have reached, and whether more seeds still reach something new')
+    .option('--guided', 'report what the runs have covered, and whether more seeds still add coverage')
     .addOption(hiddenOption('--twice', 'run each seed twice and compare digests'));
 }
 
@@ -68,7 +68,7 @@ function addCluster(run: Command): void {
     .option('--members <n>', 'number of initial members, from 1 to 9')
     .option('--for <duration>', 'length of the phase with faults, as in 10m')
     .option('--plan <file>', 'run the plan in this file (from `scenarios show --json` or a run.json)')
-    .option('--no-exemptions', 'also send requests that trigger known bugs of etcd, and tolerate none of those bugs')
+    .option('--no-exemptions', 'also send requests that trigger known bugs of etcd, and report those bugs as failures')
     .option('--set <path=value>', 'change a field of the plan; can be repeated', collect, [])
     .addOption(listedOption('--plant <name>', 'enable a deliberate defect', plants));
 }

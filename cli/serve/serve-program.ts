@@ -26,7 +26,7 @@ export function addServe(program: Command, exits: Exits): void {
     .allowExcessArguments()
     .optionsGroup('Cluster:')
     .option('--release <x.y.z>', 'etcd release to simulate; 3.5 is the newest patch of 3.5 (default: the newest)')
-    .addOption(binaryOption('serve this etcd in place of the model, from the virtual clock'))
+    .addOption(binaryOption('serve this etcd in place of the model; it runs on the virtual clock'))
     .option('--members <n>', 'number of initial members, from 1 to 9 (default: 3)')
     .option('--flags <flags>', "flags of etcd in one string, as in '--quota-backend-bytes=8000000 --pre-vote'")
     .option(
@@ -48,15 +48,24 @@ export function addServe(program: Command, exits: Exits): void {
       '--port <n>',
       'client port of m1; its peer port and the ports of m2, … follow. 0: free ports (default: 2379, with a command 0)',
     )
-    .option('--host <address>', 'listen on this address; all who reach it can use the cluster (default: 127.0.0.1)')
+    .option(
+      '--host <address>',
+      'listen on this address; anyone who can reach it can use the cluster (default: 127.0.0.1)',
+    )
     .option('--api-port <n>', 'port of the HTTP API for commands, always on 127.0.0.1 (default: a free one)')
     .optionsGroup('Faults:')
-    .option('--chaos <scenario>', 'the faults and steps of a scenario from `etcdsim scenarios`, until the end')
+    .option(
+      '--chaos <scenario>',
+      'inject the faults and steps of a scenario from `etcdsim scenarios` until the run ends',
+    )
     .option('--seed <n>', 'seed of the faults and of the cluster (default: with --chaos random, and printed; else 1)')
     .option('--path <a,b,…>', 'with --chaos: the releases of a scenario with upgrades, as in 3.5,3.6')
     .option('--case <file>', 'execute this case on the served cluster')
     .optionsGroup('A moment of a recorded run:')
-    .option('--at <time>', 'with a run.json: serve its members as they were then, for reading: 12.4s, or failure')
+    .option(
+      '--at <time>',
+      'with a run.json: serve its members read-only, as they were at this time, as in 12.4s or failure',
+    )
     .optionsGroup('Output:')
     .option('--out <folder>', 'write the journal and the record to this folder (default: etcdsim-out)')
     .option('--no-check', 'only serve: write no journal and no record, and do not check what etcd has answered')

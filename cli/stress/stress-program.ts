@@ -11,7 +11,7 @@ export function addStress(program: Command): void {
     .option('--time <duration>', 'search for this long; reducing a failure can take as long again (default: 1m)')
     .addOption(seedsOption('each test runs with each; default: from 1 on'))
     .addOption(jobsOption())
-    .option('--plan <file>', 'try the test and the delays of this run.json, as on a fix')
+    .option('--plan <file>', 'repeat the test and the delays of this run.json, for example to check a fix')
     .option('--env <name=value>', 'an environment variable of the tests; may be repeated', collect)
     .option('--out <folder>', 'write the records of failures to this folder (default: etcdsim-out)')
     .addHelpText('after', '\nExample: etcdsim stress --time 5m -- ./mvcc.test -test.run TestWatchRestore')

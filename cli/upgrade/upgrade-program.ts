@@ -21,19 +21,22 @@ export function addUpgrade(program: Command, exits: Exits): void {
     .optionsGroup('The upgrade:')
     .option(
       '--from <x.y.z>',
-      'release of the cluster now, also as an image or its tag (default: that of the image in --config)',
+      'the release that the cluster runs now, or its image or image tag (default: that of the image in --config)',
     )
-    .option('--to <x.y.z>', 'release that it should have, or the new image; 3.6 is the newest patch of 3.6')
-    .option('--via <a,b,…>', 'releases on the way (default: the newest patch of each minor between)')
+    .option('--to <x.y.z>', 'the release to upgrade or downgrade to, or its image; 3.6 is the newest patch of 3.6')
+    .option('--via <a,b,…>', 'intermediate releases (default: the newest patch of each minor between)')
     .option('--path <a,b,…>', 'in place of --from, --via and --to: the releases in order')
     .option(
       '--kubernetes <a,b,…>',
-      "the target is kubeadm's etcd of this Kubernetes, as in 1.34; 1.33,1.34 also gives the start",
+      'upgrade to the etcd that kubeadm installs with this Kubernetes, as in 1.34; with 1.33,1.34, start from the etcd of 1.33',
     )
     .addOption(
-      listedOption('--by <way>', 'how members get a release', Object.keys(METHODS), ways.join('; ')).default(
-        'in-place',
-      ),
+      listedOption(
+        '--by <way>',
+        'how the members move to the new release',
+        Object.keys(METHODS),
+        ways.join('; '),
+      ).default('in-place'),
     )
     .optionsGroup('Your cluster:')
     .option(
@@ -48,14 +51,14 @@ export function addUpgrade(program: Command, exits: Exits): void {
       'data directories of your members, or archives of them (tar, tar.gz, zip); they are only read. You can repeat the option',
       appended,
     )
-    .option('--wal-dir <dir,…>', 'logs that members keep outside their data directories, in the same order', appended)
+    .option('--wal-dir <dir,…>', 'separate WAL directories of your members, in the order of --data-dir', appended)
     .option(
       '--snapshot <file>',
-      'a file of `etcdctl snapshot save`, also compressed; the answer is for the cluster that it came from, or with --by restoring for a restore',
+      'a file of `etcdctl snapshot save`, which may be compressed; etcdsim checks the cluster that it came from (with --by restoring, a cluster restored from it)',
     )
     .option(
       '--was <a,b,…>',
-      'earlier releases of the cluster, the oldest first, or none (default: try none and the minor before)',
+      'the releases that the cluster ran earlier, oldest first, or none (default: try both none and the previous minor release)',
     )
     .addOption(listedOption('--members <n,…>', 'sizes of the cluster', SIZES.toSorted(), DEFAULT_SIZES))
     .addOption(clusterHistory)
@@ -72,12 +75,12 @@ export function addUpgrade(program: Command, exits: Exits): void {
     .addOption(oldPlan)
     .option(
       '--out <file|dir>',
-      'also write a page with answer and steps (FILE.html, or DIR/upgrade.html and DIR/junit.xml)',
+      'also write an HTML page with the verdict and the steps (FILE.html, or DIR/upgrade.html and DIR/junit.xml)',
     )
     .option('--json', 'print one JSON document')
     .optionsGroup('Real etcd:')
-    .addOption(binaryOption('also run the routes on real binaries, which then decide; give the etcd of each release'))
-    .option('--download', 'as --binary, and download the official release wherever a route has no binary')
+    .addOption(binaryOption('also test real binaries, one for each release; their runs then decide the verdict'))
+    .option('--download', 'like --binary, but download the official binary of each release for which you gave none')
     .addOption(rehearse)
     .addOption(oldCheck)
     .addOption(hiddenOption('--compare', 'the same as --rehearse').implies({check: true}));
@@ -122,7 +125,7 @@ const withEndpointOptions = (command: Command): Command =>
       '--endpoints [url,…]',
       'read status, members and alarms from these client URLs; without a value, from ETCDCTL_ENDPOINTS',
     )
-    .option('--fetch-snapshot', 'also read a snapshot from there, into a temporary file')
+    .option('--fetch-snapshot', 'also fetch a snapshot from --endpoints, into a temporary file')
     .option('--cacert <file>', 'verify the members with this CA')
     .option('--cert <file>', 'identify with this client certificate')
     .option('--key <file>', 'use this key for --cert')

@@ -42,10 +42,10 @@ test.each([
     ['m1', 'm2'],
     /^HALF-WAY.*m1 and m2 have 3.7.4; m3 has 3.6.18. A plain rollback is still/,
   ],
-  [{to: '3.7'}, mixed, 'on', ['m3'], /^HALF-WAY.*give m3 3.7.4/],
+  [{to: '3.7'}, mixed, 'on', ['m3'], /^HALF-WAY.*switch m3 to 3.7.4/],
   [{to: '3.6.18'}, job, 'back', [], /^HALF-WAY. A downgrade job to 3.5 .*cancel the job/],
-  [{to: '3.5.16'}, job, 'on', ['m1', 'm2', 'm3'], /^HALF-WAY.*give m1, m2 and m3 3.5.16/],
-  [{from: '3.7.4', to: '3.6.18'}, down, 'back', ['m2'], /^HALF-WAY.*give m2 3.6.18 again/],
+  [{to: '3.5.16'}, job, 'on', ['m1', 'm2', 'm3'], /^HALF-WAY.*switch m1, m2 and m3 to 3.5.16/],
+  [{from: '3.7.4', to: '3.6.18'}, down, 'back', ['m2'], /^HALF-WAY.*switch m2 back to 3.6.18/],
   [{to: '3.6.18'}, stuck, 'back', ['m2', 'm1'], /^HALF-WAY/],
 ])('half-way, %j has a way (%#)', async (typed, read, way, members, headline) => {
   expect(await ask(typed, {live: await read()})).toEqual({

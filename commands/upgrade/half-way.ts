@@ -55,7 +55,7 @@ export function configsBefore(chosen: Way | undefined, configs: readonly MemberC
 }
 
 function adviceBack({from, to, members, hasDowngradeJob}: Way): string {
-  const turns = `give ${listed(members)} ${from} again${members.length > 1 ? ', one at a time' : ''}`;
+  const turns = `switch ${listed(members)} back to ${from}${members.length > 1 ? ', one at a time' : ''}`;
   if (hasDowngradeJob) return `It can still be undone: cancel the job${members.length > 0 ? `, and ${turns}` : ''}`;
   const limit = minorIn(from) === minorIn(to) ? '' : `, as long as the cluster version is ${minorIn(from)}`;
   return `A plain rollback is still possible${limit}: ${turns}`;
@@ -75,7 +75,8 @@ function obstacleOn({recommended, upgrade}: UpgradeAnswer, {from, to}: Way): str
 export function withWay(answer: UpgradeAnswer, chosen: Way): UpgradeAnswer {
   const {way, members, to} = chosen;
   const obstacle = way === 'on' ? obstacleOn(answer, chosen) : undefined;
-  const on = members.length === 0 ? 'Wait until the leader ends it' : `To finish it, give ${listed(members)} ${to}`;
+  const on =
+    members.length === 0 ? 'Wait until the leader ends it' : `To finish it, switch ${listed(members)} to ${to}`;
   const states = (answer.states ?? []).map((state): ClusterState => {
     if (state.kind === 'half-way') return {...state, advice: way === 'on' ? (obstacle ?? on) : adviceBack(chosen)};
     if (state.severity !== 'unfit') return state;

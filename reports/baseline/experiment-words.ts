@@ -14,7 +14,7 @@ function totalText(summary: ExperimentsSummary): string {
   return [
     `${grouped(madeCount)}${ofPlan}${isContinued === true ? ', after those of earlier campaigns' : ''}`,
     ...(drawnCount === 0 ? [] : [`${grouped(drawnCount)} random ones`]),
-    ...(missedCount === 0 ? [] : [`${counted(missedCount, 'hold')} met no goroutine`]),
+    ...(missedCount === 0 ? [] : [`${counted(missedCount, 'hold was', 'holds were')} not reached by any goroutine`]),
     ...(unexaminedCount === 0
       ? []
       : [`${counted(unexaminedCount, 'odd outcome was', 'odd outcomes were')} not examined`]),

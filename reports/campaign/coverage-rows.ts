@@ -143,12 +143,12 @@ export function metPairsRow({count, metCount, neverOccurred, neverMet}: MetPairs
   const absentCount = neverOccurred.flatMap(({names}) => names).length;
   const absent = absentCount === 0 ? '' : `, not counting ${counted(absentCount, 'feature')} that never occurred`;
   return {
-    label: 'pairs of settings, options, states and recoveries that met',
+    label: 'pairs of settings, options, states and recoveries that were tested together',
     text: `${grouped(metCount)} of ${grouped(count)}${absent}`,
     tone: 'good',
     items: [
       ...neverOccurred.map(({kind, names}) => `${KINDS[kind]} that never occurred: ${names.join(', ')}`),
-      ...neverMet.map(({name, others}) => `${name} never met: ${others.join(', ')}`),
+      ...neverMet.map(({name, others}) => `${name} was never combined with: ${others.join(', ')}`),
     ],
   };
 }

@@ -296,7 +296,7 @@ export function trustRows(report: CampaignReport): TrustRow[] {
     ...(report.trust.experiments === undefined ? [] : experimentRows(report.trust.experiments)),
     ...(report.cost?.skipped ?? []).map((text): TrustRow => ({label: 'cost not compared', text, tone: 'warn'})),
     report.trust.aim && {
-      label: 'aimed at',
+      label: 'focused on',
       text: aimText(report.trust.aim),
       tone: 'good',
       isAlwaysShown: true,

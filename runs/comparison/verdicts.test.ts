@@ -80,7 +80,7 @@ test.each([
   [
     undefined,
     RARE,
-    'UNDECIDED  a guarantee was broken, and it is not shown whether by this change; 1 undecided: stale-read; raise --time, or let such a cause pass with --fail-on new',
+    'UNDECIDED  a guarantee was broken, but it is unclear whether this change is the cause; 1 undecided: stale-read; raise --time, or let such a cause pass with --fail-on new',
   ],
   ['undecided', RARE, 'FAILED  no new cause in 30 runs; 1 undecided: stale-read'],
 ])('--fail-on %s with %j', (failOn, answer, expected) => {

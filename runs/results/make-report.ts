@@ -221,7 +221,7 @@ function warningsOf(input: ReportInput, entries: readonly Entry[], cost: CostSum
   const withoutUpgrades = isNight ? untestedUpgradesLine(file.spec.overrides) : undefined;
   if (withoutUpgrades !== undefined) warnings.push(withoutUpgrades);
   if (file.spec.baseline?.isTooDifferent === true)
-    warnings.push('The builds differ in too much of their code, so the search was not aimed at the change.');
+    warnings.push('The builds differ in too much of their code, so the search was not focused on the change.');
   for (const [name, why] of input.tally.skipped)
     if (hasRun(name, input.tally)) warnings.push(`Some seeds of ${name} were not tested: ${why}.`);
   const used = entries.flatMap((one) => [one.name, ...partsOf(one.name), ...groupsOf(one).flatMap(findingNamesOf)]);

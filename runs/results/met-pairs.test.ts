@@ -120,7 +120,7 @@ test('lines have only what is new, and the report names each hole once, in whate
   expect([reversed, empty]).toEqual([pairs, undefined]);
   const {text, items} = metPairsRow(pairs);
   expect(text).toMatch(/^3 of 5, not counting \d+ features that never occurred$/);
-  expect(items.slice(4)).toEqual(['--pre-vote never met: KV/Range, a restart']);
+  expect(items.slice(4)).toEqual(['--pre-vote was never combined with: KV/Range, a restart']);
   expect(items.filter((item) => item.includes('a learner'))).toEqual([expect.stringMatching(/^states that never/)]);
   // 3.4 lacks the first, and the model the second.
   expect(items.join()).not.toMatch(/Downgrade|--cipher-suites/);

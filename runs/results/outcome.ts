@@ -39,7 +39,7 @@ export function outcomeOf(
   if (doubt !== undefined) return undecided(doubt);
   if (cost?.failure !== undefined) return undecided(`only the build fails while costs are counted: ${cost.failure}`);
   if (input.passesUndecided !== true && causes.some(isUndecided))
-    return undecided('a guarantee was broken, and it is not shown whether by this change');
+    return undecided('a guarantee was broken, but it is unclear whether this change is the cause');
   if (needsEveryScenario(file.spec) && tally.scenarios.some(({runCount}) => runCount === 0))
     return {outcome: 'not-enough'};
   if (tally.total('runCount') < (minRuns ?? 1)) return {outcome: 'not-enough'};
@@ -47,7 +47,7 @@ export function outcomeOf(
   const inDoubt = entries.flatMap((one) => one.inDoubt).reduce((sum, {count}) => sum + count, 0);
   if (inDoubt > 0) {
     const runs = counted(inDoubt, 'failed run looks', 'failed runs look');
-    return undecided(`${runs} like a known cause, but no experiment has confirmed that`);
+    return undecided(`${runs} like a known cause, but etcdsim has not confirmed that the cause is the same`);
   }
   // With --fail-on any, each of them could have failed the job.
   const unreplayed = (

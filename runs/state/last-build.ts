@@ -35,7 +35,7 @@ export function readLastBuild(folder: string): LastBuild | undefined {
     path,
     FORMAT,
     schema,
-    'restore it, or remove it; the next campaign is then not aimed at a change',
+    'restore it, or remove it; the next campaign is then not focused on a change',
   );
 }
 

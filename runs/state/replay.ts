@@ -199,7 +199,11 @@ export async function replayEarlier(task: ReplayTask): Promise<Replayed> {
   if (answer.verdict === 'undecided')
     return {result: 'not-run', why: 'too few seeds have passed', neededCount: neededCount(), trials};
   if (neededCount() === PASSES_MAX && task.quietNightCount < QUIET_NIGHTS_MIN)
-    return {result: 'not-run', why: `so rare a failure must stay away for ${QUIET_NIGHTS_MIN} nights`, trials};
+    return {
+      result: 'not-run',
+      why: `the failure is rare, so it counts as resolved only after ${QUIET_NIGHTS_MIN} campaigns without it`,
+      trials,
+    };
   return {result: 'passes', ...earlier};
 }
 

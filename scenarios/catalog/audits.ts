@@ -103,7 +103,8 @@ const AUDITED: Readonly<Record<AuditPart, Audited>> = {
   locks: {
     ...SHORT,
     summary: 'waits for locks and elections in several sessions, some of which give up',
-    promise: 'sessions get their turn in order, and one that gives up gets an error and leaves no key',
+    promise:
+      'sessions acquire a lock in the order in which they asked, and a session that gives up receives an error and leaves no key',
     flags: () => [{}],
   },
   maintenance: {
@@ -115,7 +116,7 @@ const AUDITED: Readonly<Record<AuditPart, Audited>> = {
   clients: {
     ...SHORT,
     summary: 'keeps watches and sessions of clientv3 open',
-    promise: 'a watch gets each event once and a lease lives on, or the program learns why not',
+    promise: 'a watch gets each event once and a lease stays alive, or else the program is told why not',
     flags: () => [{'max-request-bytes': '100000'}],
   },
 };

@@ -222,7 +222,7 @@ const INTERRUPTIONS: readonly Chain[] = [
   {
     name: 'chain-losses',
     summary:
-      'the leader stays while its proposals are dropped by a transfer that fails, its snapshots are lost, and a follower leaves its send window full',
+      'the leader stays while its proposals are dropped by a transfer that fails, its snapshots are lost, and a follower stops acknowledging until its send window is full',
     promise: 'a member repeats what it has sent by itself until that has taken effect',
     workloads: {leaseHolders: 1},
     traffic: {operationsPerSecond: 6, watcherCount: 1},

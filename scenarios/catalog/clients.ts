@@ -50,7 +50,7 @@ export const clients = programScenario(
   {
     name: 'clients',
     summary:
-      'your program loses leases, responses, connections and tokens, is paused, and meets late requests, compactions, silent members, a lost quorum and a full quota',
+      'your program loses leases, responses, connections and tokens, is paused, and must cope with delayed requests, compactions, unresponsive members, a lost quorum and a full quota',
   },
   PROGRAM_FAULTS,
 );

@@ -3,7 +3,8 @@ import {presetScenario} from '../search/preset.ts';
 
 export const search = presetScenario({
   name: 'search',
-  summary: 'a random subset of all requests, faults and steps, aimed at members in the middle of rare work',
+  summary:
+    'a random subset of all requests, faults and steps; faults are timed to hit members in rare states, such as during a snapshot',
   promise: 'safety during all faults, and progress after them',
   memberCounts: [1, 1, 1, 3, 3],
   steps: {percent: 15, upgradePercent: 20},

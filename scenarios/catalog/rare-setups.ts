@@ -103,7 +103,7 @@ export const rareSetups = storyScenario(
   {
     name: 'rare-setups',
     summary:
-      'users in 3.4.3; 18 learners that all need a snapshot; a machine too many for discovery; a new WAL segment every few entries; 3.6 on data of the v2 API',
+      'users in 3.4.3; 18 learners that all need a snapshot; more machines than a discovery token allows; a new WAL segment every few entries; 3.6 on data of the v2 API',
     promise: 'the cluster serves its clients, and no acknowledged write is lost',
   },
   [oldUsers, manyLearners, spareMachine, renamedSegments, v2DataIn36],

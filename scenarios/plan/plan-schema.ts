@@ -116,7 +116,7 @@ export const planSchema = z.strictObject({
         'only with `repeat`: the faults and requests from this time on are made again and again until safetyUs, so that a race gets many chances',
       ),
       everyUs: whole(1, TIME_US_MAX).describe(
-        'the time between two repetitions; in each of them, the gaps between the moves vary by up to 5 ms',
+        'the time between two repetitions; in each repetition, the gaps between its faults and requests vary by up to 5 ms',
       ),
     })
     .optional(),

@@ -8,7 +8,7 @@ const WITH_VALUES = ['--fail-on', '--accept'];
 /** Options that the head of the page explains for all commands. */
 const IN_HEAD = ['--jobs', '--help-all'];
 /** The head also says what `--binary` takes. */
-const FORMS_OF_BINARY = /: a release to download \(.*$/;
+const FORMS_OF_BINARY = /\. The value is a path, a saved image, .*$/;
 
 /** The sections of docs/commands.md. */
 export function commandSections(): Sections {

@@ -118,7 +118,10 @@ describe.runIf(go !== undefined && installed !== undefined)('the driver of a bin
   });
 
   test('a path outside of a checkout builds nothing', async () => {
-    expect(await driverOf(installed)).toMatchObject({withoutDriver: expect.stringContaining('no checkout'), said: []});
+    expect(await driverOf(installed)).toMatchObject({
+      withoutDriver: expect.stringContaining('not inside a checkout'),
+      said: [],
+    });
   });
 
   test('a release that was given by its number gets the modules of that release', async () => {

@@ -74,7 +74,7 @@ async function findDriver(build: GivenEtcd, options: DriverOptions): Promise<Dri
   }
   const checkout = checkoutOf(file);
   if (checkout !== undefined) return fromCheckout(build, checkout, options);
-  throw new NoDriver('the binary lies in no checkout of etcd, and was not given by the number of its release');
+  throw new NoDriver('the binary is not inside a checkout of etcd, and was not given as a release number');
 }
 
 /** Throws InputError only for a driver next to the binary that cannot be executed. */

@@ -22,7 +22,7 @@ const wrongReleaseStates = (members: readonly MemberRelease[], minor: string): C
   members.flatMap(({name: member, release}) => {
     if (release === undefined || [0, 1].includes(distance(minor, release))) return [];
     const what = `${member} has ${release}, which does not fit the cluster version ${minor}`;
-    const advice = `Give it a release of ${minor} again; from there, \`etcdsim upgrade\` has the way to ${release}`;
+    const advice = `Switch it back to a release of ${minor}. Then \`etcdsim upgrade\` can show the steps to ${release}`;
     return stateOf('unfit', {kind: 'wrong-release', member, release}, what, advice);
   });
 

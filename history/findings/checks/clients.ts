@@ -59,7 +59,7 @@ export const CLIENT_CHECKS = {
   ),
   'checker-disagreement': other(
     'Two checks disagree about the history',
-    'a history is correct or it is not',
+    'all checks agree on whether a history is correct',
     'checkers/linearizable',
   ),
   compaction: data(
@@ -75,7 +75,7 @@ export const CLIENT_CHECKS = {
   ),
   space: space(
     'A request failed for want of space that there was',
-    'requests fail for want of space only after a quota was reached',
+    'requests fail for lack of space only after a quota was reached',
     'etcd documentation, "Space quota"',
     {needs: 'inside'},
   ),

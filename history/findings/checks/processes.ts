@@ -15,7 +15,7 @@ const ofProcess = checksWith({
 export const PROCESS_CHECKS = {
   leaks: ofProcess(
     'A process *leaks*',
-    'a process gives back what it has taken for clients that have left',
+    'a process releases the resources of clients that have disconnected',
     'the fixes of etcd #18739 and #22452',
   ),
   hangs: ofProcess(

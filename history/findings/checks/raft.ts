@@ -20,7 +20,7 @@ export const RAFT_CHECKS = {
   }),
   'vote-for-newer-log': raft(
     'A member voted for a candidate with an older log',
-    'a vote goes to a log that is at least as new',
+    'a member votes only for a candidate whose log is at least as up to date as its own',
     'raft thesis, section 3.6.1',
     {dependsOn: ['message', 'elections']},
   ),
