@@ -86,3 +86,10 @@ data: {ETCD_SNAPSHOT_COUNT: "${count}"}
   const changed = configs.map((config) => changesOnRoute(config, ['3.5.16', '3.6.18'])[0].config);
   expect(changed.map((config) => `${config.release} ${countOf(config)}`)).toEqual(['3.6.18 111', '3.6.18 222']);
 });
+
+test.each([
+  [['a', 'b'].map((name) => statefulSet(name, 'etcd').replace('---\n', '')), 'line 14: a second "kind"'],
+  [['a', 'b'].map((name) => `services: {${name}: {image: etcd:v3.5.16}}\n`), 'line 2: a second "services"'],
+])('files that were joined without --- are refused, because the last would hide the others', (texts, message) => {
+  expect(() => clustersIn({'all.yaml': texts.join('')})).toThrow(`all.yaml: ${message}`);
+});

@@ -1,5 +1,5 @@
 // deployment/config/yaml-tree.ts: the nodes of a YAML document, with their places in the file.
-import type {Alias, Node} from 'yaml';
+import type {Alias, Node, Scalar} from 'yaml';
 import {isAlias, isMap, isNode, isScalar, isSeq, parseAllDocuments} from 'yaml';
 import {InputError} from '../../base/input-error.ts';
 import {requireMemoryFor} from '../../base/parse-memory.ts';
@@ -122,6 +122,12 @@ type Version = '1.1' | '1.2';
 const PARSED: Readonly<Record<Version, Map<string, readonly Parsed[]>>> = {'1.1': new Map(), '1.2': new Map()};
 const TREES: Readonly<Record<Version, WeakMap<ConfigFile, Tree[]>>> = {'1.1': new WeakMap(), '1.2': new WeakMap()};
 
+/** Files that were joined without `---` are one document, in which the last cluster would hide the others. */
+function secondObjectIn(root: unknown): Scalar | undefined {
+  const keys = isMap(root) ? root.items.map(({key}) => key).filter(isScalar) : [];
+  return ['kind', 'services'].flatMap((name) => keys.filter(({source}) => source === name).slice(1))[0];
+}
+
 function parsed(text: string, version: Version, refuse: (offset: number, reason: string) => Error): readonly Parsed[] {
   const known = PARSED[version].get(text);
   if (known !== undefined) return known;
@@ -132,6 +138,12 @@ function parsed(text: string, version: Version, refuse: (offset: number, reason:
       throw refuse(
         error.pos[0],
         `not YAML; ${oddSpaceAt(text, error.pos[0]) ?? 'check the indentation and the quotes'}`,
+      );
+    const second = secondObjectIn(contents);
+    if (second !== undefined)
+      throw refuse(
+        second.range?.[0] ?? 0,
+        `a second "${second.source}" in one document. Put a line --- between two manifests, or give each file its own --config`,
       );
     return {root: contents ?? undefined, aliases: aliasesIn(contents, refuse)};
   });

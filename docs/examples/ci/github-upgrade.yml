@@ -11,7 +11,7 @@ env:
   # One commit, or a tarball from `npm pack`: its URL, or its path in the repository, beginning with `./`.
   ETCDSIM_PACKAGE: git+https://HOST/PATH/etcdsim.git#COMMIT
   # Prints the objects of all clusters, as `kustomize build` or `helm template` do.
-  RENDER: cat clusters/*.yaml
+  RENDER: for file in clusters/*.yaml; do echo ---; cat "$file"; echo; done
   # A minor means the newest patch that this etcdsim knows.
   TARGET: "3.6"
   # Add --accept NAME for each condition that you have checked, and describe your clusters to get the answer sooner.
