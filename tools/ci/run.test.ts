@@ -7,7 +7,7 @@ import {expect, onTestFinished, test} from 'vitest';
 import {ROOT} from '../source-files.ts';
 
 const STAGES =
-  'checks quick slow commands pages old-etcd new-etcd go services known-bugs mutants newcomer arm64 fidelity upgrades outages'.split(
+  'checks quick slow commands pages old-etcd new-etcd go services known-bugs mutants newcomer site arm64 fidelity upgrades outages'.split(
     ' ',
   );
 const INSTALLERS = [
