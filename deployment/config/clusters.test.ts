@@ -88,7 +88,7 @@ data: {ETCD_SNAPSHOT_COUNT: "${count}"}
 });
 
 test.each([
-  [['a', 'b'].map((name) => statefulSet(name, 'etcd').replace('---\n', '')), 'line 14: a second "kind"'],
+  [['a', 'b'].map((name) => statefulSet(name, 'etcd').replace('---\n', '')), 'line 13: a second "kind"'],
   [['a', 'b'].map((name) => `services: {${name}: {image: etcd:v3.5.16}}\n`), 'line 2: a second "services"'],
 ])('files that were joined without --- are refused, because the last would hide the others', (texts, message) => {
   expect(() => clustersIn({'all.yaml': texts.join('')})).toThrow(`all.yaml: ${message}`);
