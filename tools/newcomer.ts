@@ -105,14 +105,14 @@ const OWN: readonly Step[] = [
   passes('NODE_OPTIONS=--experimental-vm-modules npx jest --testTimeout 60000 examples/jest.test.mjs'),
 ];
 
-/** The manual's example with a real binary, as a user other than root with an empty cache. Its failure must also replay. */
+/** An example of the manual with a real binary, as a user other than root with an empty cache. Its record must also replay. */
 function asOtherUser(step: Step): Step[] {
   const asUser = process.getuid?.() === 0 ? 'setpriv --reuid=65534 --regid=65534 --clear-groups ' : '';
   const etcdsim = `cd own && XDG_CACHE_HOME="$PWD/cache" ${asUser}node ../node_modules/etcdsim/bin/etcdsim.js`;
   return [
     passes('mkdir -p -m 777 own'),
     {...step, command: step.command.replace('etcdsim', () => etcdsim)},
-    passes(`${etcdsim} replay "$(ls etcdsim-out/*/run.json | head -n 1)" | grep ', as recorded'`),
+    passes(`${etcdsim} replay "$(ls -t */*/run.json | head -n 1)" | grep ', as recorded'`),
   ];
 }
 
@@ -218,7 +218,7 @@ await runTool('newcomer', async () => {
     const nights = await tryNights(folder);
     // Without the tarball, the oldest Node has nothing to install.
     if (!existsSync(join(folder, TARBALL))) return EXIT_VIOLATION;
-    const withBinary = steps.filter(needsBinary);
+    const withBinary = steps.filter((step) => needsBinary(step, steps));
     if (!mirror.hasBinary) for (const {command} of withBinary) console.log(`SKIPPED without its binary: ${command}`);
     const once = [...OWN_ONCE, ...(mirror.hasBinary ? withBinary.flatMap(asOtherUser) : [])];
     const oldest = Math.min(...settings.map(({node}) => Number.parseInt(node, 10)));
@@ -226,7 +226,7 @@ await runTool('newcomer', async () => {
       settings.map((setting) => {
         const isOldest = Number.parseInt(setting.node, 10) === oldest;
         const isOwn = ({path}: PageStep): boolean => (path === 'README.md' ? isOldest : setting === SETTINGS[24]);
-        const ofPages = steps.filter((step) => isOwn(step) && !needsBinary(step));
+        const ofPages = steps.filter((step) => isOwn(step) && !withBinary.includes(step));
         return trySetting(setting, folder, isOldest ? once : [], ofPages);
       }),
     );

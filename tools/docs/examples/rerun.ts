@@ -26,7 +26,7 @@ export async function rerunExamples(pages: readonly SourceFile[]): Promise<strin
       const asInstalled = (text: string): string => text.replaceAll(nameIn({checkout: ROOT, folder, env}), 'etcdsim');
       for (const step of steps.filter((one) => one.path === path)) {
         const report = (problem: string): number => problems.push(`${path}: ${step.command}\n${problem}`);
-        if (needsBinary(step) && !mirror.hasBinary) {
+        if (needsBinary(step, steps) && !mirror.hasBinary) {
           report('not run, because its binary is missing; run .ci/install-etcd');
           continue;
         }

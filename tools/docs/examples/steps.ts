@@ -50,8 +50,12 @@ export function stepsOf(pages: readonly SourceFile[]): PageStep[] {
   });
 }
 
-/** It can run only with the mirror of local-mirror.ts. */
-export const needsBinary = ({command}: Step): boolean => command.includes(' --binary ');
+/** It can run only with the mirror of local-mirror.ts, or replays the record of such a step. */
+export function needsBinary(step: PageStep, steps: readonly PageStep[]): boolean {
+  if (step.command.includes(' --binary ')) return true;
+  const before = steps[steps.indexOf(step) - 1];
+  return step.command.startsWith('etcdsim replay ') && before?.path === step.path && needsBinary(before, steps);
+}
 
 /** Makes the folder for the steps of a page, with the files that the first guide tells its reader to save. */
 export function makePageFolder(parent: string, path: string): string {
