@@ -2,10 +2,10 @@
 // seeds, so that the site cannot publish a problem that etcd's maintainers do not know yet.
 import {spawnSync} from 'node:child_process';
 import {cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync} from 'node:fs';
-import {homedir} from 'node:os';
 import {delimiter, join} from 'node:path';
 import {assert} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
+import {realEtcdFolder} from '../../base/testing/outside.ts';
 import {EXIT_VIOLATION} from '../../cli/exit-code.ts';
 import {nameIn} from '../../cli/program-name.ts';
 import {ROOT} from '../source-files.ts';
@@ -64,8 +64,7 @@ const REPORTS: readonly Report[] = [
 ];
 
 function oldBinaries(): string[] {
-  const folder = process.env['ETCDSIM_REAL_ETCD'] ?? join(homedir(), '.cache/real-etcd');
-  const paths = RELEASES.map((release) => join(folder, release, 'etcd'));
+  const paths = RELEASES.map((release) => join(realEtcdFolder(), release, 'etcd'));
   if (paths.every(existsSync)) return paths;
   throw new InputError(`the report of a pull request needs old releases; run: .ci/install-etcd ${RELEASES.join(' ')}`);
 }

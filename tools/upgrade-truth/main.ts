@@ -9,11 +9,11 @@
 
 import {setMaxListeners} from 'node:events';
 import {existsSync, readdirSync, renameSync, rmSync} from 'node:fs';
-import {homedir} from 'node:os';
 import {join, resolve} from 'node:path';
 import {parseArgs} from 'node:util';
 import {digestText} from '../../base/digest.ts';
 import {InputError} from '../../base/input-error.ts';
+import {realEtcdFolder} from '../../base/testing/outside.ts';
 import {EXIT_ERROR, EXIT_OK, EXIT_UNKNOWN, EXIT_VIOLATION} from '../../cli/exit-code.ts';
 import {parseCount, parseSeeds} from '../../cli/options/values.ts';
 import {runTool} from '../run-tool.ts';
@@ -119,11 +119,10 @@ async function tryOutages(
 }
 
 async function main(): Promise<number> {
-  const usual = process.env['ETCDSIM_REAL_ETCD'] ?? join(homedir(), '.cache/real-etcd');
   const {values} = parseArgs({
     allowNegative: true,
     options: {
-      etcd: {type: 'string', multiple: true, default: [usual]},
+      etcd: {type: 'string', multiple: true, default: [realEtcdFolder()]},
       seeds: {type: 'string', default: '1..20'},
       jobs: {type: 'string', default: '4'},
       reduce: {type: 'boolean', default: true},

@@ -1,14 +1,14 @@
 // tools/upgrade-truth/shell.ts: runs the script of an answer on one machine, with stand-ins for its manager.
 import {type ChildProcess, spawn} from 'node:child_process';
 import {once} from 'node:events';
-import {existsSync, mkdirSync, writeFileSync} from 'node:fs';
+import {appendFileSync, existsSync, mkdirSync, writeFileSync} from 'node:fs';
 import {type AddressInfo, createServer, type Server, type Socket} from 'node:net';
 import {join} from 'node:path';
 import {createInterface} from 'node:readline';
 import {setTimeout as sleep} from 'node:timers/promises';
 import type {RealMachine, RealMachines} from './machines.ts';
 import {MANAGERS, manage, podNumberOf} from './managers.ts';
-import {CannotGoOn} from './waiting.ts';
+import {CannotGoOn, RealFailure} from './waiting.ts';
 
 // A stand-in is a program, so that it can be missing or interrupted. It passes its command line to the machine.
 const STAND_IN = `#!/bin/bash
@@ -22,6 +22,21 @@ const INTERRUPT_MS = 500;
 export interface Ended {
   readonly code: number;
   readonly output: string;
+}
+
+/** A command that was interrupted because it took too long has no code. */
+export interface Result {
+  readonly code?: number;
+  readonly output: string;
+}
+
+/** The first STOP and all that follows it, on one line. Empty: there is none. */
+export const stopIn = (output: string): string => /^STOP: [\s\S]*/m.exec(output)?.[0].replaceAll(/\s+/g, ' ') ?? '';
+
+/** Adds a line to the operator's log, which is kept if the trial is not right. */
+export function noteIn({site}: RealMachines, text: string): void {
+  const time = new Date().toISOString().slice('2000-01-01T'.length);
+  appendFileSync(join(site.root, 'logs', 'operator.log'), `${time} ${text}\n`);
 }
 
 /** Returns their folder. */
@@ -90,6 +105,19 @@ export class Shell {
       return `${name}=${values[name]}`;
     });
     return this.runOnce([...words, ...given], seconds);
+  }
+
+  /** Like `run`, but it interrupts a command that does not end in time, and writes both ends into the operator's log. */
+  async attempt(words: readonly string[], seconds?: number, more?: Values): Promise<Result> {
+    const {cluster, machine} = this;
+    noteIn(cluster, `${machine.name}$ ${words.join(' ')}`);
+    const result = await this.run(words, seconds, more).catch(async (error: unknown) => {
+      if (!(error instanceof RealFailure)) throw error;
+      await this.interrupt();
+      return {output: this.output};
+    });
+    noteIn(cluster, `${machine.name}: ${'code' in result ? `exit code ${result.code}` : 'no end'}\n${result.output}`);
+    return result;
   }
 
   private async runOnce(words: readonly string[], seconds: number): Promise<Ended> {

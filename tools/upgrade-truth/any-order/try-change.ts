@@ -10,11 +10,12 @@ import type {Score} from '../outages/score.ts';
 import {Client} from '../outages/serving.ts';
 import {scoreOnMachines} from '../outages/try-outage.ts';
 import {Writer} from '../outages/writer.ts';
+import {stopIn} from '../shell.ts';
 import type {TrialOptions} from '../trial.ts';
 import {RealFailure} from '../waiting.ts';
 import type {Change} from './draw-change.ts';
 import {UpgradeDesk} from './upgrade-desk.ts';
-import {stopIn, Wanderer} from './wanderer.ts';
+import {Wanderer} from './wanderer.ts';
 
 const ACTION_COUNT = 24;
 const COUNT_MS = 20;

@@ -1,5 +1,5 @@
 // tools/upgrade-truth/any-order/upgrade-desk.ts: the script of an upgrade, and the operator's shells and hands for it.
-import {appendFileSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync} from 'node:fs';
+import {existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {runbookFor} from '../../../commands/upgrade/instructions.ts';
 import {flagsOfConfigs} from '../../../deployment/config/on-route.ts';
@@ -14,10 +14,9 @@ import {IMAGE_RELEASE} from '../launch.ts';
 import type {RealMachine, RealMachines} from '../machines.ts';
 import {parkedPathOf} from '../outages/kubelet.ts';
 import {minorIn} from '../past.ts';
-import {Shell} from '../shell.ts';
-import {RealFailure} from '../waiting.ts';
+import {noteIn, type Result, Shell} from '../shell.ts';
 import type {Change} from './draw-change.ts';
-import type {Result, Workplace} from './workplace.ts';
+import type {Workplace} from './workplace.ts';
 
 const ETCDCTL_SECONDS = 8;
 
@@ -75,22 +74,9 @@ export class UpgradeDesk implements Workplace {
     for (const shell of this.shells.values()) shell.close();
   }
 
-  note(text: string): void {
-    const time = new Date().toISOString().slice('2000-01-01T'.length);
-    appendFileSync(join(this.cluster.site.root, 'logs', 'operator.log'), `${time} ${text}\n`);
-  }
-
-  async runStep(machine: RealMachine, step: string, values: readonly string[], seconds?: number): Promise<Result> {
-    const shell = this.shellOf(machine);
+  runStep(machine: RealMachine, step: string, values: readonly string[], seconds?: number): Promise<Result> {
     const all = this.used.map(({clientUrl}) => clientUrl).join();
-    this.note(`${machine.name}$ ${[step, ...values].join(' ')}`);
-    const result = await shell.run([step, machine.name, ...values], seconds, {all}).catch(async (error: unknown) => {
-      if (!(error instanceof RealFailure)) throw error;
-      await shell.interrupt();
-      return {output: shell.output};
-    });
-    this.note(`${machine.name}: ${'code' in result ? `exit code ${result.code}` : 'no end'}\n${result.output}`);
-    return result;
+    return this.shellOf(machine).attempt([step, machine.name, ...values], seconds, {all});
   }
 
   /** The clusters have no setting that a release rejects, so only the binary or the image changes. */
@@ -98,7 +84,7 @@ export class UpgradeDesk implements Workplace {
     const {cluster} = this;
     for (const {kind, text} of stepsIn(this.runbook.parts).find((step) => step.number === number)?.byHand ?? []) {
       if (kind !== 'by-hand') continue;
-      this.note(`${machine.name}# ${text}`);
+      noteIn(cluster, `${machine.name}# ${text}`);
       const [, release] = /^replace the .* etcd (\d+\.\d+\.\d+)/.exec(text) ?? [];
       if (text.startsWith('remove the container')) await cluster.stop(machine).then(() => cluster.start(machine));
       else if (release !== undefined && cluster.past.form !== 'static-pod') cluster.install(machine, release);

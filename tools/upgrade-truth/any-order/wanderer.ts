@@ -7,9 +7,10 @@ import type {Random} from '../../../base/random.ts';
 import type {RealMachine} from '../machines.ts';
 import type {Score} from '../outages/score.ts';
 import {percent} from '../past.ts';
+import {noteIn, type Result, stopIn} from '../shell.ts';
 import {RealFailure} from '../waiting.ts';
 import {Witness} from './witness.ts';
-import {type Result, stagesIn, type Workplace} from './workplace.ts';
+import {stagesIn, type Workplace} from './workplace.ts';
 
 /** How long the operator watches a step that may never succeed, before Ctrl-C. */
 const PATIENCE_MS = 8000;
@@ -40,10 +41,8 @@ interface Action {
   readonly interruption?: {readonly afterMs: number; readonly signal: 'SIGINT' | 'SIGHUP'} | undefined;
 }
 
-export const stopIn = (output: string): string => /^STOP: [\s\S]*/m.exec(output)?.[0].replaceAll(/\s+/g, ' ') ?? '';
-
 export class Wanderer {
-  readonly witness: Witness;
+  private readonly witness: Witness;
   private readonly place: Workplace;
   private readonly habits: Habits;
   private readonly random: Random;
@@ -159,7 +158,7 @@ export class Wanderer {
     const isInTime = await Promise.race([running.then(() => false), sleep(interruption.afterMs, true)]);
     if (isInTime && shell.isBusy) {
       this.score.note('an interrupted step');
-      this.place.note(`${machine.name}: ${interruption.signal}`);
+      noteIn(this.place.cluster, `${machine.name}: ${interruption.signal}`);
       await shell.interrupt(interruption.signal);
     }
     return running;

@@ -3,7 +3,8 @@ import {readdirSync} from 'node:fs';
 import {base64, call, http} from '../clients.ts';
 import type {RealMachine} from '../machines.ts';
 import type {Score} from '../outages/score.ts';
-import {type Result, type Stage, stagesIn, type Workplace} from './workplace.ts';
+import type {Result} from '../shell.ts';
+import {type Stage, stagesIn, type Workplace} from './workplace.ts';
 
 /** A member has had this long to come to a state of the cluster. */
 const STATE_SECONDS = 15;
@@ -32,7 +33,7 @@ export class Witness {
     return steps.findLast((step) => this.place.used.some((machine) => this.hasDone(machine, step))) ?? '1';
   }
 
-  hasDone(machine: RealMachine, step: string): boolean {
+  private hasDone(machine: RealMachine, step: string): boolean {
     return this.perhapsDone.has(`${step} ${machine.name}`);
   }
 

@@ -1,12 +1,6 @@
 // tools/upgrade-truth/any-order/workplace.ts: what an operator who keeps no order needs of an upgrade or a recovery.
 import type {RealMachine, RealMachines} from '../machines.ts';
-import type {Shell} from '../shell.ts';
-
-/** A command that was interrupted because it took too long has no code. */
-export interface Result {
-  readonly code?: number;
-  readonly output: string;
-}
+import type {Result, Shell} from '../shell.ts';
 
 export interface Workplace {
   readonly cluster: RealMachines;
@@ -21,7 +15,6 @@ export interface Workplace {
   runStep(machine: RealMachine, step: string, values: readonly string[], seconds?: number): Promise<Result>;
   /** Does what that step shows as work by hand. */
   workByHand(machine: RealMachine, step: string): Promise<void>;
-  note(text: string): void;
 }
 
 /** Steps that a machine takes in one visit. */

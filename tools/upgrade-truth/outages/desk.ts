@@ -1,15 +1,15 @@
 // tools/upgrade-truth/outages/desk.ts: the operator's shells and hands, for the steps of one answer.
 // What it does not understand ends the trial.
 
-import {appendFileSync, copyFileSync, existsSync, readFileSync} from 'node:fs';
+import {copyFileSync, existsSync, readFileSync} from 'node:fs';
 import {join, resolve} from 'node:path';
 import {must} from '../../../base/assert.ts';
 import type {RecoveryAnswer} from '../../../reports/recover/recovery-answer.ts';
-import type {Result, Workplace} from '../any-order/workplace.ts';
+import type {Workplace} from '../any-order/workplace.ts';
 import {type RealMachine, type RealMachines, run} from '../machines.ts';
 import type {Settings} from '../past.ts';
 import {paragraphsOf} from '../printed-plan.ts';
-import {Shell} from '../shell.ts';
+import {noteIn, type Result, Shell} from '../shell.ts';
 import {CannotGoOn, RealFailure} from '../waiting.ts';
 import {park} from './kubelet.ts';
 
@@ -67,31 +67,18 @@ export class Desk implements Workplace {
     for (const shell of this.shells.values()) shell.close();
   }
 
-  note(text: string): void {
-    const time = new Date().toISOString().slice('2000-01-01T'.length);
-    appendFileSync(join(this.cluster.site.root, 'logs', 'operator.log'), `${time} ${text}\n`);
-  }
-
   /** A step that does not end within `seconds` is interrupted, and has no exit code. `member`: whose name the operator types. */
-  async runStep(
+  runStep(
     machine: RealMachine,
     step: string,
     values: readonly string[],
     seconds?: number,
     member = machine,
   ): Promise<Result> {
-    const shell = this.shellOf(machine);
     // The answer tells the operator to correct a client URL that no input has, and here all members share one host.
     const urls = [`client=${member.clientUrl}`, `all=${this.used.map(({clientUrl}) => clientUrl).join()}`];
     const words = [step, this.nameOf(member), ...(/:2379\b/.test(this.script) ? urls : []), ...values];
-    this.note(`${machine.name}$ ${words.join(' ')}`);
-    const ended = await shell.run(words, seconds).catch(async (error: unknown) => {
-      if (!(error instanceof RealFailure)) throw error;
-      await shell.interrupt();
-      return {output: shell.output};
-    });
-    this.note(`${machine.name}: ${'code' in ended ? `exit code ${ended.code}` : 'no end'}\n${ended.output}`);
-    return ended;
+    return this.shellOf(machine).attempt(words, seconds);
   }
 
   /** Does what the script shows as work by hand. */
@@ -102,7 +89,7 @@ export class Desk implements Workplace {
   }
 
   private async doByHand(machine: RealMachine, text: string): Promise<void> {
-    this.note(`${machine.name}# ${text}`);
+    noteIn(this.cluster, `${machine.name}# ${text}`);
     const [, given, saved, from = ''] =
       /^copy (?:(.*), unpacked, to given\.db|(\S+) from the shell of (\S+))/.exec(text) ?? [];
     const [, setting, value = ''] = /^set (?:--|ETCD_)?([\w-]+)(?:=|: )["']?([^\s"']+)/.exec(text) ?? [];

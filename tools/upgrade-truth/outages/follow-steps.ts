@@ -4,9 +4,9 @@ import {existsSync, lstatSync, mkdtempSync, readdirSync, symlinkSync} from 'node
 import {join} from 'node:path';
 import {setTimeout as sleep} from 'node:timers/promises';
 import type {Random} from '../../../base/random.ts';
-import type {Result} from '../any-order/workplace.ts';
 import type {RealMachine} from '../machines.ts';
 import {MANAGERS} from '../managers.ts';
+import {noteIn, type Result, stopIn} from '../shell.ts';
 import {RealFailure} from '../waiting.ts';
 import type {Desk, Turn} from './desk.ts';
 import type {Mistake} from './outage.ts';
@@ -93,7 +93,7 @@ export class Follower {
     mistakes.delete(mistake);
     score.note(mistake);
     score.note('a mistake while the cluster serves', client?.isWatching === true);
-    this.desk.note(`MISTAKE on ${name}: ${mistake} ${detail}`);
+    noteIn(this.desk.cluster, `MISTAKE on ${name}: ${mistake} ${detail}`);
   }
 
   private isDue(mistake: Mistake, turn: Turn): boolean {
@@ -168,7 +168,7 @@ export class Follower {
     const {score, client} = this.shift;
     const isDone = ({code, output}: Result): boolean => code === 0 && output.includes(`Step ${number} is done`);
     for (let result = first ?? (await this.run(turn)); !isDone(result); result = await this.run(turn)) {
-      const stop = /^STOP: [\s\S]*/m.exec(result.output)?.[0].replaceAll(/\s+/g, ' ') ?? '';
+      const stop = stopIn(result.output);
       const correction = this.corrections.get(machine);
       if (this.corrections.delete(machine)) Object.assign(desk.shellOf(machine).env, correction);
       else if (stop.includes('downtime=yes') && !this.values.includes('downtime=yes')) {
