@@ -27,10 +27,18 @@ export const STORED_EXPERIMENT = {record: '0.5.0/experiment-run.json', plan: '0.
 /** Records that need a changed build of 3.7.5, and the binary of a Go test. */
 export const STORED_OF_OWN_BUILDS = ['0.6.0/differential-run.json', '0.6.0/stress-run.json'] as const;
 
+/** Records and plans that need 3.5.16 or a build of etcd's main, and most of them its driver. */
+export const STORED_OF_PROCESSES = ALL_NAMES.filter((name) => /^0\.8\.0\/.*\.json$/.test(name));
+
+const WITH_BINARIES = [
+  ...STORED_OF_BINARIES,
+  ...STORED_OF_OWN_BUILDS,
+  ...STORED_OF_PROCESSES,
+  ...Object.values(STORED_EXPERIMENT),
+];
+
 /** All other files. */
-export const STORED_NAMES = ALL_NAMES.filter(
-  (name) => ![...STORED_OF_BINARIES, ...STORED_OF_OWN_BUILDS, ...Object.values(STORED_EXPERIMENT)].includes(name),
-);
+export const STORED_NAMES = ALL_NAMES.filter((name) => !WITH_BINARIES.includes(name));
 
 /** A folder for one test, with all stored files. Returns the function that gives a path in it. */
 export function unpackStored(): (name: string) => string {
