@@ -39,6 +39,7 @@ const CHECKS = {
   history: check('the history', 'the members began with data, were a discovery service, or got unrecorded requests'),
   'program-tls': check('the requests of your program', 'TLS hides them'),
   tls: check('TLS', 'it needs binaries on the virtual clock'),
+  through: check('the client or proxy', 'no request went through it'),
   'driver-tls': check("the comparison of the driver's calls with the model", 'TLS hides them'),
   'members-behind-proxy': check('what depends on the member that answers', 'grpc-proxy can answer from its cache'),
   'members-behind-cache': check('what depends on the member that answers', 'the package cache answers by itself'),

@@ -44,6 +44,8 @@ export interface Build {
   readonly driver?: Driver;
   /** Why there is no driver. Both are absent if the command had no use for one. */
   readonly withoutDriver?: string;
+  /** It has no driver because the client in its checkout does not compile. */
+  readonly isClientBroken?: true;
 }
 
 /** '3.8.0-alpha.0 (commit c34dc7ee)'. Two builds of a release differ at least in their hashes. */
@@ -127,7 +129,7 @@ export const buildOverride = (release: string, build: Build): PlanOverride => ({
 function buildIn(value: unknown): Build {
   const fields: Readonly<Record<string, unknown>> = Object(value);
   const {file, sha256, source, processor, version, commit, goMinor, flags, gates} = fields;
-  const {hasFailpoints, hasRaceDetector, driver, withoutDriver} = fields;
+  const {hasFailpoints, hasRaceDetector, driver, withoutDriver, isClientBroken} = fields;
   return {
     file: String(file),
     sha256: String(sha256),
@@ -142,6 +144,7 @@ function buildIn(value: unknown): Build {
     ...(hasRaceDetector === true && {hasRaceDetector}),
     ...(driver !== undefined && {driver: driverIn(driver)}),
     ...(typeof withoutDriver === 'string' && {withoutDriver}),
+    ...(isClientBroken === true && {isClientBroken}),
   };
 }
 

@@ -100,7 +100,7 @@ export const withoutDrivers = (overrides: readonly PlanOverride[]): PlanOverride
   overrides.map((override) => {
     const choice = choiceOf(override);
     if (choice.kind !== 'build') return override;
-    const {driver: _driver, withoutDriver: _reason, ...build} = choice.build;
+    const {driver: _driver, withoutDriver: _reason, isClientBroken: _isBroken, ...build} = choice.build;
     return buildOverride(choice.release, build);
   });
 

@@ -37,6 +37,14 @@ test('a plan whose faults need a binary gets no advice about an option that was 
   expect(() => requireRunnable('a', [plan])).toThrow(/is skipped: a blocked log needs --binary$/);
 });
 
+test.each([{tls: {}}, {checksProcesses: true}])(
+  'the model refuses a plan with %j, which it would not test',
+  (asked) => {
+    const plan = planFileOverride('a.json', {planVersion: PLAN_VERSION, cluster: {release: '3.7.5'}, ...asked});
+    expect(() => requireRunnable('a', [plan])).toThrow(`${Object.keys(asked)}: this setting is only for a binary`);
+  },
+);
+
 test('the model refuses a connection with plain bytes', () => {
   const requests = [
     {atUs: 1, target: {who: 'all'}, calls: [{op: 'connect', listener: 'peer', sends: [], then: 'read'}]},

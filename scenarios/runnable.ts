@@ -14,6 +14,16 @@ import {planOf} from './run-scenario.ts';
 /** The plans of these first seeds stand for a scenario. */
 const SEEDS_TRIED = 30;
 
+function binarySettingsIn({cluster, tls, checksProcesses}: Plan): string[] {
+  return [
+    ...Object.keys(cluster.binaryFlags ?? {}).map((flag) => `cluster.binaryFlags: ${flag}`),
+    ...Object.keys(cluster.goVariables ?? {}).map((variable) => `cluster.goVariables: ${variable}`),
+    ...(cluster.readsEverySync === true ? ['cluster.readsEverySync: this setting'] : []),
+    ...(tls === undefined ? [] : ['tls: this setting']),
+    ...(checksProcesses === true ? ['checksProcesses: this setting'] : []),
+  ];
+}
+
 /** Throws InputError if the plan has a release whose binary was not given, or that the model does not know. */
 export function requireBinaries(plan: Plan, engine: Engine): void {
   if (plan.experiments !== undefined && !offers(engine, 'functions'))
@@ -21,14 +31,9 @@ export function requireBinaries(plan: Plan, engine: Engine): void {
   const connects = plan.requests?.some(({calls}) => calls.some(({op}) => op === 'connect'));
   if (connects === true && !offers(engine, 'functions'))
     throw new InputError('requests: the op connect is only for a binary on the virtual clock; add --binary PATH');
-  const [flag] = Object.keys(plan.cluster.binaryFlags ?? {});
-  if (flag !== undefined && !offers(engine, 'functions'))
-    throw new InputError(`cluster.binaryFlags: ${flag} is only for a binary on the virtual clock; add --binary PATH`);
-  const [variable] = Object.keys(plan.cluster.goVariables ?? {});
-  if (variable !== undefined && !offers(engine, 'functions'))
-    throw new InputError(
-      `cluster.goVariables: ${variable} is only for a binary on the virtual clock; add --binary PATH`,
-    );
+  const [setting] = binarySettingsIn(plan);
+  if (setting !== undefined && !offers(engine, 'functions'))
+    throw new InputError(`${setting} is only for a binary on the virtual clock; add --binary PATH`);
   if (engine.program === 'model') {
     for (const release of releasesOf(plan)) checkRelease(release, 'the plan', 'v2-and-v3');
     return;

@@ -138,16 +138,49 @@ describe.runIf(go !== undefined && installed !== undefined)('the driver', () => 
     expect((await etcdsim('replay', '../direct-1/run.json')).code).toBe(0);
   });
 
-  test('a campaign without one says so once, and is not merged with one that has it', async () => {
+  test('a campaign whose client does not compile says so once, does not pass, and is not merged with one that has it', async () => {
     appendFileSync(join(checkout, 'client/v3/kv.go'), '\nvar _ = notDeclared\n');
     const {code, stdout, stderr} = await shard(2, 'bin');
     const line = 'The Go client of etcd 3.7.5 was not tested, because the build of its driver failed';
-    expect([code, `${stdout}${stderr}`.split(line).length]).toEqual([0, 2]);
-    for (const name of ['summary.md', 'index.html']) expect(read('2', name)).toContain('was not tested, because');
+    expect([code, `${stdout}${stderr}`.split(line).length]).toEqual([3, 2]);
+    expect(stdout).toMatch(/UNDECIDED.*the Go client and TLS were not tested; make its driver compile/);
+    for (const name of ['summary.md', 'index.html', 'junit.xml'])
+      expect(read('2', name)).toContain('was not tested, because');
     const merge = await etcdsim('campaign', 'merge', '../1', '../2', '--out', '../merged');
     expect([merge.code, merge.stderr]).toEqual([
       2,
       expect.stringContaining("it differs in the driver of etcd's Go client;"),
+    ]);
+  });
+
+  test('replay does not take the recorded driver for a client that does not compile', async () => {
+    const {code, stderr} = await etcdsim('replay', '../through-1/run.json', '--binary', 'bin');
+    expect([code, stderr]).toEqual([
+      2,
+      expect.stringContaining('that of this build cannot be tested, because the build'),
+    ]);
+  });
+
+  test('a binary without its source passes without the client, except with --require-all', async () => {
+    const night = (...more) =>
+      etcdsim('campaign', 'search', ...SHORT, '--seeds', '2..2', '--binary', installed, '--out', '../plain', ...more);
+    expect((await night()).code).toBe(0);
+    expect(read('plain', 'junit.xml')).toMatch(/the Go client and TLS are tested[^>]*>\s*<skipped/);
+    expect(await night('--require-all')).toMatchObject({
+      code: 3,
+      stdout: expect.stringContaining('drop --require-all'),
+    });
+  });
+
+  test.each([
+    ['--seed', '1'],
+    ['--seeds', '1..2'],
+  ])('with %s, a proxy that was asked for and got no request is no pass', async (...seeds) => {
+    const run = ['run', 'healthy', ...SHORT, ...seeds, '--binary', installed, '--out', '../idle'];
+    const {code, stdout, stderr} = await etcdsim(...run, '--set', 'through.program=gateway');
+    expect([code, stdout + stderr]).toEqual([
+      3,
+      expect.stringContaining('no request went through the client or proxy'),
     ]);
   });
 });

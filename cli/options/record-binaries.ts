@@ -5,6 +5,7 @@ import {statSync} from 'node:fs';
 import {basename, join, resolve} from 'node:path';
 import {readText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
+import {printable} from '../../base/printable.ts';
 import {
   inspectBuild,
   namedFileWith,
@@ -13,7 +14,7 @@ import {
   sha256Of,
 } from '../../cluster/binary/build-file.ts';
 import {ETCD, programsOf, type RecordedProgram, startedIn} from '../../explain/fix/record-programs.ts';
-import {type Replacement, replacePrograms} from '../../explain/fix/replace-programs.ts';
+import {type Replacement, replacePrograms, untestableClient} from '../../explain/fix/replace-programs.ts';
 import {requireSameProcessor} from '../../explain/repeat/other-processor.ts';
 import {type Build, buildsIn} from '../../history/overrides.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
@@ -89,6 +90,17 @@ function isOtherProgram(file: string, others: readonly RecordedProgram[]): boole
   return isNamed || (whyNotGoProgram(bytes) === undefined && !bytes.includes('/etcdmain.Main'));
 }
 
+/** A fix can be in the client alone, so the recorded driver must not stand in unnoticed. Throws InputError. */
+async function withItsClient(given: Build, record: RunRecord, path: string): Promise<Build> {
+  const build = await useDriver(given);
+  const {file, sha256, withoutDriver} = build;
+  if (build.isClientBroken === true) throw untestableClient(build, path);
+  // Any other etcd without a driver is refused when the programs are paired.
+  if (withoutDriver !== undefined && buildsOf(record).some((one) => one.sha256 === sha256))
+    console.error(printable(`The replay uses the recorded Go client, not that of ${file}, because ${withoutDriver}.`));
+  return build;
+}
+
 /** Throws InputError. */
 async function replacementBy(
   record: RunRecord,
@@ -110,7 +122,8 @@ async function replacementBy(
   const chosen = await useBinaries(paths.filter((one) => !lacksEtcd(one) && !files.includes(one)));
   const builds = {...buildsIn(chosen)};
   for (const [release, build] of usesDriver(record.plan) ? Object.entries(builds) : [])
-    if (!withOwnDriver.some(({sha256}) => sha256 === build.sha256)) builds[release] = await useDriver(build);
+    if (!withOwnDriver.some(({sha256}) => sha256 === build.sha256))
+      builds[release] = await withItsClient(build, record, path);
   const replacement = replacePrograms(
     programs,
     {builds, files: nameFiles(files), folders: paths.flatMap(foldersOf)},

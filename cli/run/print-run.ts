@@ -157,6 +157,8 @@ export function stopLine({stoppedBy, seconds: time, abandonedCount}: RunsEnd): s
 
 export interface TableOptions {
   readonly outcome: Outcome;
+  /** Why it is undecided, if no single run says so. */
+  readonly reason?: string | undefined;
   readonly store: ResultStore;
   readonly page: string | undefined;
   /** True: violations are omitted, because they follow by cause. */
@@ -169,13 +171,14 @@ export interface TableOptions {
 
 /** Many runs: a table by scenario, then the failures. */
 export function campaignLines(tally: Tally, end: RunsEnd, options: TableOptions): string[] {
-  const {outcome, store, page, isExplained, inTurns, isOwnPlan} = options;
+  const {outcome, reason, store, page, isExplained, inTurns, isOwnPlan} = options;
   const lines: string[] = [];
   if (end.stoppedBy !== undefined)
     lines.push(`${stopLine(end)}${store.hasAllLines ? ` All results so far are saved in ${store.out}.` : ''}`);
   lines.push(...scenarioTable(withCasesTogether(tally, inTurns)));
   const time = `${seconds(tally.total('simulatedUs'))} of virtual time in ${end.seconds.toFixed(1)} s`;
   lines.push(`${counted(tally.total('runCount'), 'run')}, ${time}: ${verdictText(verdictOfOutcome(outcome))}`);
+  if (outcome === 'undecided' && reason !== undefined) lines.push(`No result: ${reason}.`);
   if (outcome === 'interrupted' || outcome === 'not-enough')
     lines.push(`no run failed, but this is not a pass: ${partialText(tally, outcome)}`);
   lines.push(

@@ -7,7 +7,8 @@ import {endSearchesWhen} from '../../explain/repeat/budget.ts';
 import {runFolder} from '../../explain/repeat/run-folder.ts';
 import type {ExplainedRun} from '../../explain/save-explanation.ts';
 import {EXPLAIN_SECONDS_MAX, explainRecord, obstacleToExplain} from '../../explain/save-explanation.ts';
-import {conclude} from '../../history/conclusion.ts';
+import {evidenceOfAskedTests} from '../../history/asked-tests.ts';
+import {conclude, type Evidence} from '../../history/conclusion.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
 import type {CampaignReport} from '../../reports/campaign/campaign-report.ts';
@@ -19,7 +20,9 @@ import type {ResultLine} from '../../runs/output/result-line.ts';
 import type {SavedRun} from '../../runs/output/result-store.ts';
 import {ResultStore} from '../../runs/output/result-store.ts';
 import {writeJunit} from '../../runs/output/write-reports.ts';
+import {evidenceOfClient} from '../../runs/results/client-evidence.ts';
 import type {RunDetails} from '../../runs/results/tally.ts';
+import {SEARCH} from '../../runs/spec.ts';
 import type {Stopper} from '../../runs/stopper.ts';
 import type {Search} from '../compat/known-bug-fields.ts';
 import {exitCodeOf} from '../exit-code.ts';
@@ -80,11 +83,13 @@ export async function runSeed(run: Omit<RunJob, 'wantRecord' | 'wantPage'>, give
   if (junit !== undefined) await writeJunit(junit, await campaignReportOf(job, {out, end, finished}));
   const result = finished?.result;
   const ofRun = {count: Number(result !== undefined), lack: 'the run was stopped', advice: 'give it more time'};
-  const conclusion = conclude(result?.verdict ?? 'ok', ofRun);
+  const conclusion = conclude(result?.verdict ?? 'ok', ofRun, ...evidenceOfTests(job, result));
+  const untestedLines = conclusion.untested === undefined ? [] : [`No result: ${conclusion.untested}.`];
   const written = reportOf(job, result, given.robustnessReport);
   if (given.json === true) {
     const text = result?.record ?? `${JSON.stringify(withoutRecord(job, result, end))}\n`;
     process.stdout.write(given.search?.withFields(text) ?? text);
+    if (result !== undefined) for (const line of untestedLines) warn(line);
   } else if (result === undefined) {
     console.log(
       `${stopLine({...end, abandonedCount: 0})} ${listedName(job.scenario)} seed ${job.seed} has no result; ${ofRun.advice}.`,
@@ -95,7 +100,8 @@ export async function runSeed(run: Omit<RunJob, 'wantRecord' | 'wantPage'>, give
     const saved = finished?.saved;
     let isPrinted = false;
     const ownLines = (isExplained: boolean): void => {
-      if (!isPrinted) for (const line of runLines(result, job, saved, isExplained)) console.log(line);
+      const lines = runLines({...result, verdict: conclusion.verdict}, job, saved, isExplained);
+      if (!isPrinted) for (const line of [...lines, ...untestedLines]) console.log(line);
       isPrinted = true;
     };
     // An explanation in this thread cannot be interrupted, and needs a few more runs after its search has ended.
@@ -118,6 +124,11 @@ export async function runSeed(run: Omit<RunJob, 'wantRecord' | 'wantPage'>, give
     warn(`etcdsim: ${written.message}`);
   }
   return exitCodeOf(conclusion);
+}
+
+function evidenceOfTests({scenario, overrides = []}: RunJob, result: JobResult | undefined): Evidence[] {
+  const leftOut = (result?.leftOut ?? []).map(({name}) => ({name, runCount: 1}));
+  return [...evidenceOfAskedTests(overrides, 1, leftOut), ...(scenario === SEARCH ? evidenceOfClient(overrides) : [])];
 }
 
 interface SeedEnd {

@@ -88,7 +88,8 @@ export async function runSeeds(runs: SeedsToRun, given: SeedsOutput): Promise<nu
     const report = withRunDetails(results.report({...end, spec: results.options.spec}), results, causes);
     if (given.junit !== undefined) await writeJunit(given.junit, report);
     const folders = tally.failures.map(({saved, line}) => saved?.folder ?? line.reproduce).sort();
-    return {outcome: report.outcome, page: wantsPage ? await writeSharedPage(store.out, report, folders) : undefined};
+    const page = wantsPage ? await writeSharedPage(store.out, report, folders) : undefined;
+    return {outcome: report.outcome, reason: report.reason, page};
   };
   // The search for causes takes a while. If etcdsim is killed during it, the reports exist already.
   const early = await save([]);

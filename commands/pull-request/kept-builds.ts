@@ -4,14 +4,14 @@ import {dirname, join, sep} from 'node:path';
 import {fingerprintOf} from '../../base/host/fingerprint.ts';
 import {cacheFolder} from '../../cluster/binary/binary-cache.ts';
 import {DRIVER_NAME, sha256Of} from '../../cluster/binary/build-file.ts';
-import {NO_DRIVER_FILE} from '../../cluster/binary/driver/find-driver.ts';
+import {COPY_FILE, copyFileText} from '../../cluster/binary/driver/copy-file.ts';
 import {addToCache, isCached, PROGRAMS} from '../../deployment/binaries/cache-entry.ts';
 import type {Build} from '../../history/overrides.ts';
 
 /** In the output folder. */
 export const BUILDS_FOLDER = 'builds';
 
-export type BuildFiles = Pick<Build, 'file' | 'driver' | 'withoutDriver'>;
+export type BuildFiles = Pick<Build, 'file' | 'driver' | 'withoutDriver' | 'isClientBroken'>;
 
 function programsOf({file: etcd, driver}: BuildFiles): Map<string, string> {
   const paths = PROGRAMS.map((name): [string, string] => [name, name === 'etcd' ? etcd : join(dirname(etcd), name)]);
@@ -31,8 +31,8 @@ export const haveSamePrograms = (tested: BuildFiles, baseline: BuildFiles): bool
 
 /** Returns the same build in this folder. Throws InputError. */
 export function copyBuild(build: BuildFiles, folder: string): BuildFiles {
-  const {file, driver, withoutDriver} = build;
-  const texts = withoutDriver === undefined ? {} : {[NO_DRIVER_FILE]: `${withoutDriver}\n`};
+  const {file, driver} = build;
+  const texts = {[COPY_FILE]: copyFileText(build)};
   if (!isCached(folder)) addToCache(folder, {programs: programsOf(build), texts}, `the copy of ${file}`);
   return {...build, file: join(folder, 'etcd'), ...(driver && {driver: {...driver, file: join(folder, DRIVER_NAME)}})};
 }

@@ -2,9 +2,11 @@
 
 import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
+import {PROCESS_CHECKS} from '../../history/findings/checks/processes.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {isIndependent} from '../../history/findings/independent.ts';
 import {isAlike, symptomOf} from '../../history/findings/same-failure.ts';
+import type {LeftOut} from '../../history/left-out.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {
   commonSituation,
@@ -47,6 +49,12 @@ export function withoutOtherAssertions<Run extends TriedRun>(run: Run, isSame: (
   return isOurs ? {...run, verdict: 'unknown'} : run;
 }
 
+/** A run whose processes were not examined says nothing about a leak or a hang. `check`: that of the failure. */
+export function unlessUnexamined<Run extends TriedRun>(run: Run, check: string, leftOut: readonly LeftOut[] = []): Run {
+  const isUnexamined = check in PROCESS_CHECKS && leftOut.some(({name}) => name === 'processes');
+  return isUnexamined && run.verdict === 'ok' ? {...run, verdict: 'unknown'} : run;
+}
+
 /** A case that no longer starts a program has not tried its new code. */
 const programsStartedIn = ({plan}: RunRecord, place: string): Situation =>
   (isCasePlan(plan) ? readCasePlan(plan, place).journal : []).flatMap(({input}) =>
@@ -81,7 +89,8 @@ export async function reproductionOf(
   const runOf = (record: RunRecord, isShifted: boolean): RecordedRun => {
     const {seed, verdict, findings} = record;
     const situation = [...situationIn(record), ...programsStartedIn(record, place)];
-    const run = withoutOtherIndependent({seed, verdict, findings, situation, record}, symptomOf(main));
+    const own = withoutOtherIndependent({seed, verdict, findings, situation, record}, symptomOf(main));
+    const run = unlessUnexamined(own, main.check, record.leftOut);
     return isShifted ? withoutOtherAssertions(run, isSame) : run;
   };
   return {

@@ -45,6 +45,11 @@ export interface Replacement {
 export const nameOf = ({use, file, origin}: RecordedProgram): string =>
   printable(use === 'member' ? `etcd ${origin.release}` : basename(file));
 
+export const untestableClient = ({file, withoutDriver}: Build, place: string): InputError =>
+  new InputError(
+    `--binary ${file}: ${place} runs etcd's Go client, and that of this build cannot be tested, because ${withoutDriver}`,
+  );
+
 /** A new build takes the place of the only recorded one, or else of the one of its minor. Throws InputError. */
 function pairBuilds(
   members: readonly RecordedProgram[],
@@ -169,10 +174,7 @@ export function replacePrograms(
       `--binary ${lacking.file}: the steps of ${place} need ${nameOf(tool)}; build it into ${dirname(lacking.file)}`,
     );
   const {build: driverless} = builds.get(missing.find(({use}) => use === 'driver')?.origin?.release ?? '') ?? {};
-  if (driverless !== undefined)
-    throw new InputError(
-      `--binary ${driverless.file}: ${place} runs etcd's Go client, and that of this build cannot be tested, because ${driverless.withoutDriver}`,
-    );
+  if (driverless !== undefined) throw untestableClient(driverless, place);
   return {
     builds: new Map([...builds].filter(([release]) => isOfReplacedBuild(release))),
     programs: choices.flatMap(({program: {use, file, sha256}, by = {file, sha256}}) =>

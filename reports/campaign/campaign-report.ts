@@ -282,6 +282,8 @@ export interface Trust {
   readonly aim?: Aim | undefined;
   /** RPCs and fields of requests that the binary has, and that etcdsim does not know; absent: none. */
   readonly untestedApi?: readonly string[] | undefined;
+  /** Why the search has run without etcd's Go client, and so without TLS. It is also one of the warnings. */
+  readonly untestedClient?: string | undefined;
   /** With --diff or --git-range. */
   readonly changedLines?: ChangedLines | undefined;
   /** Anything else that a reader must know, in sentences. */

@@ -49,7 +49,8 @@ export function junitXml(report: CampaignReport): string {
     name: 'the result is valid',
     problem: errorIf(!isTold && report.outcome !== 'passed', firstLine(report)),
   };
-  const suites = [{name: 'etcdsim', className: 'etcdsim', tests: [...own, valid]}, ...scenarios].map((suite) =>
+  const tests = [...own, ...untestedTests(report), valid];
+  const suites = [{name: 'etcdsim', className: 'etcdsim', tests}, ...scenarios].map((suite) =>
     // The exit code decides: what it lets pass does not fail the job here.
     report.outcome === 'passed' ? {...suite, tests: suite.tests.map(skippedIfRed)} : suite,
   );
@@ -73,6 +74,15 @@ const errorIf = (isWrong: boolean, message: string): JunitProblem | undefined =>
   isWrong ? {element: 'error', type: 'campaign', message} : undefined;
 
 const NOT_RUN: JunitProblem = {element: 'skipped', type: 'not run', message: 'not run'};
+
+/** What a problem of the set-up has kept from running. */
+function untestedTests({untested = [], trust: {untestedClient}}: CampaignReport): JunitTest[] {
+  const skipped = (name: string, message: string): JunitTest => ({name, problem: {...NOT_RUN, message}});
+  return [
+    ...untested.map(({scenario, why}) => skipped(`${listedName(scenario)} is tested`, why)),
+    ...(untestedClient === undefined ? [] : [skipped('the Go client and TLS are tested', untestedClient)]),
+  ];
+}
 
 /** The tests of the campaign itself. */
 function ownTests(causes: readonly ReportedCause[], report: CampaignReport): JunitTest[] {

@@ -111,6 +111,7 @@ export function makeReport(input: ReportInput): CampaignReport {
       coverage: hasOnlyCost(spec) ? undefined : coverageOf(spec, tally),
       branches: branchesOf(spec, tally.decisions),
       untestedApi: untestedApiOf(spec),
+      untestedClient: untestedClientOf(spec),
       changedLines: hasOnlyCost(spec) ? undefined : changedLinesOf(spec, tally),
       experiments: tally.experiments.summary(spec.limits.firstPart ?? 0),
       situations:
@@ -209,12 +210,13 @@ function stillOpenWarnings(causes: ReturnType<typeof unchecked>): string[] {
   });
 }
 
+const untestedClientOf = (spec: CampaignSpec): string | undefined =>
+  scenariosOf(spec).includes(SEARCH) ? untestedClientLine(spec.overrides) : undefined;
+
 function warningsOf(input: ReportInput, entries: readonly Entry[], cost: CostSummary | undefined): string[] {
   const {accepted, file} = input;
   const warnings = stillOpenWarnings(unchecked(input, entries));
-  const untested = scenariosOf(input.file.spec).includes(SEARCH)
-    ? untestedClientLine(input.file.spec.overrides)
-    : undefined;
+  const untested = untestedClientOf(file.spec);
   if (untested !== undefined) warnings.push(untested);
   // The short report of a pull request is about its change.
   const isNight = scenariosOf(file.spec).includes(SEARCH) && file.spec.baseline === undefined;

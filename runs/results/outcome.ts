@@ -1,6 +1,7 @@
 // runs/results/outcome.ts: judges a campaign, a shard, a merge or the seeds of `run`. Guarantee: it passes only if it has come to its
 // end, with enough runs and all its shards, and every failed run is accepted or of a cause that --fail-on lets pass.
 
+import {evidenceOfAskedTests} from '../../history/asked-tests.ts';
 import {conclude, type Evidence} from '../../history/conclusion.ts';
 import type {CostSummary} from '../../reports/baseline/cost-summary.ts';
 import {isOpenWarning} from '../../reports/baseline/cost-words.ts';
@@ -10,7 +11,8 @@ import {counted} from '../../reports/format.ts';
 import type {Entry} from '../causes/entries.ts';
 import {UNTESTED_CHANGE} from '../causes/names.ts';
 import {isFinished} from '../output/manifest.ts';
-import {hasOnlyCost, needsEveryScenario} from '../spec.ts';
+import {type CampaignSpec, hasOnlyCost, needsEveryScenario, SEARCH, scenariosOf} from '../spec.ts';
+import {evidenceOfClient} from './client-evidence.ts';
 import type {ReportInput} from './report-input.ts';
 
 type Judged = Pick<CampaignReport, 'outcome' | 'reason'>;
@@ -58,8 +60,15 @@ export function outcomeOf(
   const ofRuns = {count: tally.total('runCount'), lack: 'no run has ended', advice: 'raise --time'};
   // A shard has only a part of the evidence, and its merge has all.
   const ofWhole = file.spec.shard.count === 1 ? [...costEvidence(input, cost), ...changeEvidence(input)] : [];
-  const {untested} = conclude('ok', ofRuns, ...ofWhole);
+  const ofAsked = evidenceOfAskedTests(file.spec.overrides, ofRuns.count, tally.leftOut);
+  const {untested} = conclude('ok', ofRuns, ...ofAsked, ...clientEvidence(file.spec), ...ofWhole);
   return untested === undefined ? {outcome: 'passed'} : undecided(untested);
+}
+
+/** Part of the search needs the driver of the newest build. */
+function clientEvidence(spec: CampaignSpec): Evidence[] {
+  const isSearched = scenariosOf(spec).includes(SEARCH);
+  return isSearched ? evidenceOfClient(spec.overrides, {requiresAll: spec.limits.requireAll === true}) : [];
 }
 
 function costEvidence({file, failsOnCost}: ReportInput, cost: CostSummary | undefined): Evidence[] {

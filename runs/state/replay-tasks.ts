@@ -24,7 +24,7 @@ export const rankOfReplay = ({small}: ReplayTask): number => rankOfProgram(progr
 export function replayTasks({out, state, spec, local}: Campaign): ReplayTask[] {
   if (local === undefined) return [];
   const nights = nightsBefore(state, spec.id);
-  const tasks = state.causes.flatMap(({name, formerNames, small, cure}): ReplayTask[] => {
+  const tasks = state.causes.flatMap(({name, formerNames, check, small, cure}): ReplayTask[] => {
     if (small === undefined) return [];
     const isResolved = pastOf([name, ...formerNames], nights)?.resolvedOn !== undefined;
     const folder = join(out, REPLAYS_FOLDER, printedNameOf(name));
@@ -33,7 +33,20 @@ export function replayTasks({out, state, spec, local}: Campaign): ReplayTask[] {
     const inNights = rateIn(nights, name);
     const quietNightCount = nights.length - nights.findLastIndex(({causes}) => Object.hasOwn(causes, name));
     return [
-      {kind: 'replay', name, small, spec, local, bugs, lacksDefect, inNights, quietNightCount, isResolved, folder},
+      {
+        kind: 'replay',
+        name,
+        check,
+        small,
+        spec,
+        local,
+        bugs,
+        lacksDefect,
+        inNights,
+        quietNightCount,
+        isResolved,
+        folder,
+      },
     ];
   });
   const lastOf = ({name}: ReplayTask): number => nights.findLastIndex(({replayed}) => replayed?.includes(name));

@@ -16,7 +16,7 @@ import {
 } from '../../explain/fix/moved-places.ts';
 import {planForBuilds, withShiftedCode, withShiftedMoves} from '../../explain/fix/other-build.ts';
 import {PASSES_MAX, passesNeeded, QUIET_NIGHTS_MIN, type Rate, withCauseSeen} from '../../explain/fix/rate.ts';
-import {withoutOtherAssertions, withoutOtherIndependent} from '../../explain/fix/recorded-failure.ts';
+import {unlessUnexamined, withoutOtherAssertions, withoutOtherIndependent} from '../../explain/fix/recorded-failure.ts';
 import {FixTrials, type Reproduction, type TriedRun} from '../../explain/fix/try-fix.ts';
 import {engineOf, releasesWithBinary} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
@@ -43,6 +43,7 @@ import {type CampaignSpec, SEARCH} from '../spec.ts';
 export interface ReplayTask {
   readonly kind: 'replay';
   readonly name: string;
+  readonly check: string;
   readonly small: SmallCase;
   /** Tonight's campaign. Only its own cases run, whatever file a state names. */
   readonly spec: CampaignSpec;
@@ -249,12 +250,13 @@ class SeedsOfReplay implements Reproduction<ReplayedRun> {
   }
 
   async run(seed: number, isShifted: boolean): Promise<ReplayedRun[]> {
-    const {small, folder} = this.task;
+    const {small, folder, check} = this.task;
     const runs: ReplayedRun[] = [];
     this.seedCount++;
     for (const {job: usual, release} of this.variants) {
       const job = isShifted ? shiftedJob(usual, seed, folder) : usual;
-      const whole = withoutOtherIndependent(await runJob({...job, baseline: undefined, seed}), small.symptom);
+      const own = withoutOtherIndependent(await runJob({...job, baseline: undefined, seed}), small.symptom);
+      const whole = unlessUnexamined(own, check, own.leftOut);
       const result = isShifted ? withoutOtherAssertions(whole, (finding) => this.isSame(finding)) : whole;
       const {verdict, findings, situation} = result;
       this.eventCount += result.work ?? result.eventCount;

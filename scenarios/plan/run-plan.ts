@@ -26,6 +26,7 @@ import {operationCounts} from '../../history/call-log.ts';
 import {clientOf, overridesFor, scheduleOf, type VirtualEngine, virtualEngineOf} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {PlanOverride} from '../../history/overrides.ts';
+import {FIRST_PLANNED_CLIENT} from '../../history/program-log.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {RUN_RECORD_FORMAT, RUN_RECORD_VERSION} from '../../history/run-record.ts';
 import {verdictOf, withoutAccepted} from '../../history/verdict.ts';
@@ -261,6 +262,11 @@ export function recordOf(run: Run, plan: Plan, {seed, plant, overrides = []}: Ru
   const hasTls = clientOf(port.engine)?.tls !== undefined;
   const hasUnseenMoves = plan.experiments?.list.flatMap(allMovesOf).some(isUnseen) === true;
   if (hasTls) port.recorder.leftOut.add('program-tls');
+  const hasCallerThrough = [...operations, ...calls, ...port.watches].some(
+    ({client}) => client >= FIRST_PLANNED_CLIENT,
+  );
+  if (plan.through !== undefined && plan.experiments === undefined && !hasCallerThrough)
+    port.recorder.leftOut.add('through');
   for (const name of undrawnTraffic(plan)) port.recorder.leftOut.add(name);
   if (plan.cluster.bootstrap !== 'static' && port.model === undefined) port.recorder.leftOut.add('discovery');
   const {

@@ -17,6 +17,7 @@ import {findCurrentBinaries, findGo} from '../../../base/testing/outside.ts';
 import {releaseFolder} from '../binary-cache.ts';
 import {DRIVER_NAME, locateDriver, sha256Of} from '../build-file.ts';
 import {findBuilds} from '../find-builds.ts';
+import {COPY_FILE, copyFileText} from './copy-file.ts';
 import {withDriver} from './find-driver.ts';
 import {writeSmallCheckout} from './testing/small-checkout.ts';
 
@@ -88,10 +89,25 @@ describe.runIf(go !== undefined && installed !== undefined)('the driver of a bin
     expect(locateDriver(first)).toBe(first.driver.file);
   });
 
-  test('a build that fails names its log', async () => {
+  test('the checkout wins over a driver next to the binary, except for a baseline and for our own copy', async () => {
+    const beside = join(checkout, 'bin', DRIVER_NAME);
+    cpSync(first.driver.file, beside);
+    expect((await driverOf(etcd)).driver.sha256).not.toBe(first.driver.sha256);
+    expect(await driverOf(etcd, {isBaseline: true})).toMatchObject({
+      driver: {file: beside},
+      said: [expect.stringContaining('not that of the checkout')],
+    });
+    writeFileSync(join(checkout, 'bin', COPY_FILE), copyFileText({}));
+    expect(await driverOf(etcd)).toMatchObject({driver: {file: beside}, said: []});
+    rmSync(join(checkout, 'bin', COPY_FILE));
+  });
+
+  test('a build that fails names its log, and no other driver takes its place', async () => {
     appendFileSync(join(checkout, 'client/v3/kv.go'), '\nvar _ = notDeclared\n');
     const [, log] = /^the build of its driver failed \(see (.*)\)$/.exec((await driverOf(etcd)).withoutDriver);
     expect(readFileSync(log, 'utf8')).toContain('undefined: notDeclared');
+    expect((await driverOf(etcd)).isClientBroken).toBe(true);
+    rmSync(join(checkout, 'bin', DRIVER_NAME));
   });
 
   test('a checkout of another release is not its source', async () => {
@@ -99,7 +115,7 @@ describe.runIf(go !== undefined && installed !== undefined)('the driver of a bin
     expect((await driverOf(etcd)).withoutDriver).toMatch(/checkout around the binary.* is of etcd 3.8.0-alpha.0$/);
   });
 
-  test('a driver next to the binary comes first, unless it is of another etcdsim', async () => {
+  test('a driver next to the binary is used then, unless it is of another etcdsim', async () => {
     const beside = join(checkout, 'bin', DRIVER_NAME);
     cpSync(first.driver.file, beside);
     expect((await driverOf(etcd)).driver).toEqual({...first.driver, file: beside});

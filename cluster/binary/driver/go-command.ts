@@ -6,6 +6,9 @@ import {withoutRepository} from '../../../base/host/git.ts';
 /** The driver cannot be built. The message follows "because". */
 export class NoDriver extends Error {}
 
+/** Go was started, and has failed. */
+export class FailedBuild extends NoDriver {}
+
 /** A slow machine compiles the client in a few minutes. A download that hangs must not take the whole night. */
 const TIMEOUT_MINUTES = 20;
 
@@ -43,7 +46,7 @@ export function runGo({folder, variables, log, signal}: GoCommand, args: readonl
     );
     child.once('close', (code) => {
       if (code === 0) done(said.stdout);
-      else failed(new NoDriver(`the build of its driver ${problem} (see ${log})`));
+      else failed(new FailedBuild(`the build of its driver ${problem} (see ${log})`));
     });
   }).finally(() => {
     clearTimeout(timer);
