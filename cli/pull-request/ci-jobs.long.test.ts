@@ -167,6 +167,26 @@ describe.each(npms)('npm %s', (_major, npm) => {
     expect(await ci.github('github-upgrade.yml', 'upgrade')).toEqual(ends(1, `newer-patch-${next}`));
   });
 
+  test('GitHub: a pull request is judged against its base, and sites with equal names stay apart', async ({
+    onTestFinished,
+  }) => {
+    const site = (release) => fleetOf({a: release});
+    const base = {'clusters/production.yaml': site('3.4.23'), 'clusters/staging.yml': site(newestOf('3.6'))};
+    const repository = {...base, 'clusters/production.yaml': site(newestOf('3.6'))};
+    const ci = newSystem({variables: {OPTIONS: ''}, base, repository});
+    onTestFinished(() => ci.remove());
+    const job = await ci.github('github-upgrade.yml', 'upgrade');
+    expect(job).toEqual(ends(1, 'FAILED  2 clusters: 1 failed, 1 up to date'));
+    expect(job.output).toMatch(/clusters\/production.yaml:a\/store +3.4.23 -> 3.6.\d+ +failed/);
+  });
+
+  test('GitHub: the gate fails if one of its files cannot be read', async ({onTestFinished}) => {
+    const repository = {'clusters/a.yaml/folder': '', 'clusters/b.yaml': fleetOf({b: newestOf('3.6')})};
+    const ci = newSystem({variables: {OPTIONS: ''}, repository});
+    onTestFinished(() => ci.remove());
+    expect(await ci.github('github-upgrade.yml', 'upgrade')).toEqual(ends(1, 'cat: clusters/a.yaml'));
+  });
+
   test('the first job also takes a tarball, by its path in the repository or by its URL', async ({onTestFinished}) => {
     const file = 'github-nightly.yml';
     const [maker, mirror] = [newSystem({}), await startMirror()];

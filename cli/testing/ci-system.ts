@@ -1,7 +1,7 @@
 // cli/testing/ci-system.ts: runs the jobs of the files in docs/examples/ci/ on this machine. Their command lines run as they are, each job in an empty folder.
 // Caches and artifacts are folders here, with the rules that GitHub and GitLab document.
 import {execFile} from 'node:child_process';
-import {cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {delimiter, dirname, join} from 'node:path';
 import {parse} from 'yaml';
@@ -186,7 +186,7 @@ export class CiSystem {
     const path = `${folder}.event.json`;
     const [base, head] = ['HEAD^', 'HEAD'].map((ref) => ({sha: commitIn(folder, ref)}));
     writeFileSync(path, JSON.stringify({pull_request: {base, head, body: null}}));
-    return {GITHUB_EVENT_PATH: path};
+    return {GITHUB_EVENT_PATH: path, GITHUB_BASE_REF: 'main'};
   }
 
   /** etcdsim itself, outside of any job. */
@@ -234,6 +234,7 @@ export class CiSystem {
       npm_config_update_notifier: 'false',
       // This can run in such a job itself.
       GITHUB_ACTIONS: '',
+      GITHUB_BASE_REF: '',
       GITHUB_RUN_ID: '',
       GITHUB_STEP_SUMMARY: '',
       ...variables,
@@ -251,7 +252,10 @@ export class CiSystem {
   private newJob(): JobResult {
     const folder = mkdtempSync(join(this.root, 'job-'));
     for (const files of this.base === undefined ? [this.repository] : [this.base, this.repository]) {
-      for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+      for (const [name, text] of Object.entries(files)) {
+        mkdirSync(dirname(join(folder, name)), {recursive: true});
+        writeFileSync(join(folder, name), text);
+      }
       if (this.base === undefined) continue;
       commitAll(folder);
       // As in GitHub's checkout of a pull request.

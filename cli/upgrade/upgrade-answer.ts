@@ -1,6 +1,7 @@
 // cli/upgrade/upgrade-answer.ts: from the options and files of one cluster to its answer. Mistakes are reported before any run.
 import {InputError} from '../../base/input-error.ts';
 import {answerWithoutRuns, type UpgradeAnswer} from '../../commands/upgrade/answer.ts';
+import {filesOnMove, flagsAfter, membersBefore, moveOf, problemsOfChange} from '../../commands/upgrade/change.ts';
 import {completeAnswer} from '../../commands/upgrade/complete-answer.ts';
 import type {Circumstances} from '../../commands/upgrade/document/document.ts';
 import {configsBefore} from '../../commands/upgrade/half-way.ts';
@@ -8,19 +9,24 @@ import {stepsIn} from '../../commands/upgrade/plan/plan-of.ts';
 import {REMEMBER_NOTHING, type Remember} from '../../commands/upgrade/remember.ts';
 import {withTls} from '../../commands/upgrade/tls/examine-tls.ts';
 import {withUnknownReleases} from '../../commands/upgrade/unknown-releases.ts';
-import {withConfigs} from '../../commands/upgrade/with-configs.ts';
+import {upToDateAnswer, withConfigs, withProblems} from '../../commands/upgrade/with-configs.ts';
+import {upgradesOfMembers, withAnswerOfMembers, withUnsimulated} from '../../commands/upgrade/with-members.ts';
 import {needsRuns, untriedAnswer, withStates} from '../../commands/upgrade/with-states.ts';
 import {withV2Keys} from '../../commands/upgrade/with-v2-keys.ts';
 import type {MemberConfig} from '../../deployment/config/member-config.ts';
+import {flagsOfConfigs} from '../../deployment/config/on-route.ts';
+import {preventsRuns} from '../../deployment/config/own-release.ts';
 import type {LiveCluster} from '../../deployment/examination/live/read-cluster.ts';
+import {decisiveFlags, type UserFlags} from '../../deployment/steps/flags.ts';
 import {stagesRun} from '../../deployment/steps/walk.ts';
 import {withFormerRestartProblems} from '../compat/restart-problems.ts';
 import {parseJobs} from '../options/jobs.ts';
 import {parseSeedsOrCount, type SeedRange, seedsText} from '../options/values.ts';
 import {type Builds, buildNotes, requireBuilds, withBinaries} from './upgrade-binaries.ts';
+import {questionOfMove} from './upgrade-change.ts';
 import type {EndpointsGiven} from './upgrade-endpoints.ts';
 import type {GateGiven} from './upgrade-gate.ts';
-import {type Question, type QuestionGiven, questionOf} from './upgrade-question.ts';
+import {type Context, type Question, type QuestionGiven, questionOf} from './upgrade-question.ts';
 import {withExactReleases} from './upgrade-releases.ts';
 import {searched} from './upgrade-search.ts';
 
@@ -43,6 +49,10 @@ export interface ClusterInputs {
   /** Those of --binary. */
   readonly builds: Builds;
   readonly live?: LiveCluster | undefined;
+  /** In a fleet, `configs` have their releases already. */
+  readonly isInFleet?: boolean;
+  /** The files before a change, each with its release. */
+  readonly before?: readonly MemberConfig[] | undefined;
 }
 
 export interface Asked extends ClusterInputs {
@@ -58,22 +68,45 @@ export interface Asked extends ClusterInputs {
 
 const SEEDS_MAX = 1000;
 
+const isReleaseLeftOpen = ({from, kubernetes, to}: UpgradeGiven): boolean =>
+  from === undefined && (kubernetes === undefined || (to === undefined && !kubernetes.includes(',')));
+
+async function questionWithChange(
+  given: UpgradeGiven,
+  {configs, before}: ClusterInputs,
+  context: Context,
+): Promise<Question> {
+  if (before === undefined) return questionOf(given, configs, context);
+  const change = {before, after: configs};
+  const move = moveOf(change);
+  if (move !== undefined) return questionOfMove(given, change, move, context.binaries ?? []);
+  const question = await questionOf(given, configs, context);
+  return {...question, problems: [...(question.problems ?? []), ...problemsOfChange(change)]};
+}
+
 /** Throws InputError and DamagedDir. */
 export async function ask(typed: UpgradeGiven, inputs: ClusterInputs): Promise<Asked> {
   const {configs, builds, live} = inputs;
   const names = builds.map(([release]) => release);
-  const {given, notes: releaseNotes} = withExactReleases(typed, configs, names, live);
+  const {given, notes: releaseNotes} = withExactReleases(typed, inputs.before ?? configs, names, live);
   const seeds = parseSeedsOrCount(given.seeds ?? '1', SEEDS_MAX);
   const threadCount = parseJobs(given.jobs);
-  const question = await questionOf(given, configs, {live, binaries: names, typedTo: typed.to});
-  const {upgrade, allowed, states, way, addedStops, isUpToDate} = question;
-  const isTried = isUpToDate !== true && needsRuns(states, way);
+  const isReleaseOfFiles = inputs.isInFleet === true || (live === undefined && isReleaseLeftOpen(typed));
+  const question = await questionWithChange(given, inputs, {
+    live,
+    binaries: names,
+    typedTo: typed.to,
+    isReleaseOfFiles,
+  });
+  const {upgrade, allowed, states, way, addedStops, isUpToDate, problems = []} = question;
+  const isTried = isUpToDate !== true && needsRuns(states, way) && !problems.some(preventsRuns);
   if (given.check !== true && given.etcd.length > 0)
     throw new InputError('--real-time is for --rehearse, which runs the upgrade on real servers');
   const {members: _members, ...others} = allowed;
   const chosen = given.members === undefined ? others : allowed;
   const circumstances = {
     isReleaseAssumed: given.from === undefined,
+    isPastGiven: given.was !== undefined,
     hasPlan: given.plan ?? false,
     addedStops,
     notes: [
@@ -93,23 +126,62 @@ export async function answerTo(
   out: string,
   remember: Remember = REMEMBER_NOTHING,
 ): Promise<UpgradeAnswer> {
-  const {given, question, configs, builds, live, seeds, threadCount, isTried} = asked;
-  const {upgrade, allowed, data, states, way, isUpToDate} = question;
-  if (isUpToDate === true) return {...answerWithoutRuns(upgrade), safety: 'no-problem-found', isUpToDate, states};
-  if (!isTried) return withStates(untriedAnswer(upgrade, configs, way), states, way);
+  const {question, configs, isTried} = asked;
+  const {upgrade, states, way, isUpToDate, problems = []} = question;
+  if (isUpToDate === true) return withProblems({...upToDateAnswer(upgrade, configs), states}, problems);
+  const answer = isTried ? await triedAnswer(asked, out, remember) : untriedAnswer(upgrade, configs, way);
+  return withStates(withProblems(answer, problems), states, way);
+}
+
+interface FilesOnRoute {
+  /** Those that members start the route with, and those that must work at its end. */
+  readonly running: readonly MemberConfig[];
+  readonly judged: readonly MemberConfig[];
+  /** Flags of members that can change the result, and that no run has. */
+  readonly unsimulated: readonly string[];
+}
+
+function filesOnRoute({configs, before, question: {upgrade, way, ofMembers = []}}: Asked): FilesOnRoute {
+  const change = before && {before, after: configs};
+  const move = change && moveOf(change);
+  const unsimulatedOn = (release: string, all: readonly UserFlags[]): string[] =>
+    all.flatMap((flags) => decisiveFlags(release, flags));
+  const unsimulated = unsimulatedOn(upgrade.now ?? '', ofMembers);
+  if (change === undefined || move === undefined)
+    return {running: configs, judged: configsBefore(way, configs), unsimulated};
+  const running = membersBefore(change, move);
+  const {flags} = flagsOfConfigs(running, [move.from]);
+  return {
+    running,
+    judged: filesOnMove(change, move),
+    unsimulated: [
+      ...unsimulated,
+      ...unsimulatedOn(move.from, [flags]),
+      ...unsimulatedOn(move.to, flagsAfter(change, move)),
+    ],
+  };
+}
+
+async function triedAnswer(asked: Asked, out: string, remember: Remember): Promise<UpgradeAnswer> {
+  const {given, question, configs, builds, live, seeds, threadCount} = asked;
+  const {upgrade, allowed, data, states, way, ofMembers = []} = question;
   const {from, download = false} = given;
+  const {running, judged, unsimulated} = filesOnRoute(asked);
   const hasBinaries = builds.length > 0 || download;
   const binaries = hasBinaries ? await requireBuilds(upgrade, {builds, download}, from === undefined) : undefined;
   const withInputs = (found: UpgradeAnswer): UpgradeAnswer => {
-    const ofFiles = withConfigs(found, configs, configsBefore(way, configs));
+    const ofFiles = withConfigs(found, configs, judged, running);
     return withTls(live?.mayHaveV2Keys === true ? withV2Keys(ofFiles) : ofFiles, live?.certificates ?? [], Date.now());
   };
   const beforeRuns = (): UpgradeAnswer =>
     withStates(withInputs(answerWithoutRuns(upgrade)), way === undefined ? states : []);
-  const simulated = await searched(upgrade, {data, allowed, seeds, threadCount, beforeRuns, hasBinaries, remember});
-  const decided = binaries === undefined ? simulated : await withBinaries(simulated, binaries, configs, out);
-  const completed = await completeAnswer(withInputs(decided), remember);
-  return withStates(withUnknownReleases(completed, stagesRun(upgrade)), states, way);
+  const search = {data, allowed, seeds, threadCount, beforeRuns, hasBinaries, remember};
+  let simulated = await searched(upgrade, search);
+  for (const other of upgradesOfMembers(upgrade, ofMembers))
+    simulated = withAnswerOfMembers(simulated, await searched(other, search));
+  simulated = withUnsimulated(simulated, unsimulated);
+  const decided = binaries === undefined ? simulated : await withBinaries(simulated, binaries, running, out);
+  return withUnknownReleases(await completeAnswer(withInputs(decided), remember), stagesRun(upgrade));
 }
 
 /** For --json, without the contents of data directories. */

@@ -2,12 +2,13 @@
 
 import {dirname, join} from 'node:path';
 import {writeText} from '../../base/host/files.ts';
+import {printable} from '../../base/printable.ts';
 import {upgradeLines} from '../../commands/upgrade/answer-text.ts';
 import {answerDocument} from '../../commands/upgrade/document/answer-document.ts';
 import {fleetJunit} from '../../commands/upgrade/fleet/fleet-report.ts';
 import {pagePath, writePage} from '../../commands/upgrade/page/write-page.ts';
 import {planOf} from '../../commands/upgrade/plan/plan-of.ts';
-import {clustersOf} from '../../deployment/config/clusters.ts';
+import type {ConfiguredCluster} from '../../deployment/config/clusters.ts';
 import {DamagedDir, damagedLines, isBroken} from '../../deployment/files/damaged-dir.ts';
 import {orUndecided} from '../data-dir/unsimulated-data.ts';
 import {EXIT_ERROR, EXIT_UNKNOWN, EXIT_VIOLATION, tellExitCode} from '../exit-code.ts';
@@ -16,27 +17,34 @@ import {withEnds} from '../options/release-path.ts';
 import {DEFAULT_OUT} from '../output/default-out.ts';
 import {answerTo, ask, type ClusterInputs, jsonOf, type UpgradeGiven} from './upgrade-answer.ts';
 import {binariesOf, checkLines, requireCheck} from './upgrade-check.ts';
-import {configsGiven} from './upgrade-config.ts';
+import {clustersGiven} from './upgrade-config.ts';
 import {costLines, measureCost, requestCountOf} from './upgrade-cost.ts';
 import {directoriesOf} from './upgrade-data.ts';
 import {withEndpoints} from './upgrade-endpoints.ts';
-import {fleetCommand, requireFleetOptions} from './upgrade-fleet.ts';
+import {type Facts, type FactsTyped, GivenFacts, withoutFacts} from './upgrade-facts.ts';
+import {fleetCommand, optionOfOneCluster, requireFleetOptions} from './upgrade-fleet.ts';
 import {conclusionOf, Gatekeeper, rowOf} from './upgrade-gate.ts';
 import {linesWithSteps, writeUpgradeScript} from './upgrade-steps.ts';
 
 /** Prints the answer; returns the exit code: 0 if no problem was found or all are accepted, 3 if a run has no result, else 1. */
-export async function upgradeCommand(typed: UpgradeGiven): Promise<number> {
-  const given = withEnds(typed);
+export async function upgradeCommand(typed: Omit<UpgradeGiven, keyof Facts> & FactsTyped): Promise<number> {
+  const optionsWith = (facts: Facts): UpgradeGiven => withEnds({...withoutFacts(typed), ...facts});
+  const ofFiles = optionsWith(new GivenFacts(typed, []).of(undefined));
   // A mistake in a file is reported before any download.
-  const withoutImages = configsGiven(given);
-  const found = clustersOf(withoutImages);
-  if (found.length > 1) requireFleetOptions(given, found);
-  const builds =
-    given.binary === undefined || given.binary.length === 0 ? [] : await buildsAt(given.binary, '--binary');
-  const configs = builds.length === 0 ? withoutImages : configsGiven(given, builds);
-  if (found.length > 1) return fleetCommand(given, builds.length === 0 ? found : clustersOf(configs), builds);
+  const found = clustersGiven(ofFiles);
+  const facts = new GivenFacts(typed, found);
+  const general = optionsWith(facts.of(undefined));
+  const isOne = isAboutOneCluster(general, found);
+  if (!isOne) requireFleetOptions(general, found);
+  const builds = (general.binary ?? []).length === 0 ? [] : await buildsAt(general.binary ?? [], '--binary');
+  const clusters = builds.length === 0 ? found : clustersGiven(ofFiles, builds);
+  facts.warnOfUnused();
+  if (!isOne) return fleetCommand(general, facts, clusters, builds);
+  for (const {unexamined} of clusters) if (unexamined) console.error(printable(`warning: ${unexamined.reason}`));
+  const [{name, configs} = {name: undefined, configs: []}] = clusters;
+  const given = {...general, ...(name === undefined ? {} : facts.of(name))};
   const answer = (): Promise<number> =>
-    withEndpoints(given, (whole, live) => answered(whole, {configs, builds, live}, found[0]?.name));
+    withEndpoints(given, (whole, live) => answered(whole, {configs, builds, live}, name));
   const hasData = (given.dataDir ?? given.snapshot ?? given.fetchSnapshot) !== undefined;
   try {
     return await (hasData ? orUndecided(answer, given, {safety: 'undecided'}) : answer());
@@ -44,6 +52,13 @@ export async function upgradeCommand(typed: UpgradeGiven): Promise<number> {
     if (!(error instanceof DamagedDir)) throw error;
     return damagedAnswer(error, given.json === true);
   }
+}
+
+/** Someone who gives the data of their one cluster does not ask about its neighbours that only look like etcd. */
+function isAboutOneCluster(given: UpgradeGiven, clusters: readonly ConfiguredCluster[]): boolean {
+  const readCount = clusters.filter(({unexamined}) => unexamined === undefined).length;
+  if (given.before !== undefined || readCount > 1) return false;
+  return readCount === clusters.length || (readCount === 1 && optionOfOneCluster(given) !== undefined);
 }
 
 /** The upgrade cannot begin, because a member does not work on its directory. */

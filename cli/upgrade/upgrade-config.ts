@@ -1,10 +1,13 @@
-// cli/upgrade/upgrade-config.ts: the options --config and --flags of `upgrade`.
+// cli/upgrade/upgrade-config.ts: the options --config, --before and --flags of `upgrade`.
+
+import {InputError} from '../../base/input-error.ts';
 import {withOwnKeys} from '../../cluster/setup/token-key.ts';
 import {readImageFacts} from '../../deployment/binaries/image-facts.ts';
-import type {MemberConfig} from '../../deployment/config/member-config.ts';
+import {type ConfiguredCluster, clustersOf} from '../../deployment/config/clusters.ts';
+import type {ConfigChoices, ConfigFile, MemberConfig} from '../../deployment/config/member-config.ts';
 import type {ConfigFlags} from '../../deployment/config/on-route.ts';
 import {flagsOfConfigs} from '../../deployment/config/on-route.ts';
-import {readConfigs} from '../../deployment/config/read-config.ts';
+import {filesAt, readConfigs, surveyOf} from '../../deployment/config/read-config.ts';
 import {shownValue} from '../../deployment/config/secrets.ts';
 import type {UserFlags} from '../../deployment/steps/flags.ts';
 import {requireFlags} from '../../deployment/steps/flags.ts';
@@ -13,6 +16,7 @@ import type {Builds} from './upgrade-binaries.ts';
 
 export interface ConfigGiven {
   readonly config?: readonly string[];
+  readonly before?: readonly string[];
   readonly flags?: string;
   readonly check?: boolean;
   readonly to?: string;
@@ -20,27 +24,59 @@ export interface ConfigGiven {
 }
 
 /** With --config-file, the other flags have no effect, and --flags is a configuration like the others. */
-const namesFile = (flags: string): boolean => /(^|\s)--?config-file[=\s]/.test(flags);
+export const namesFile = (flags: string): boolean => /(^|\s)--?config-file[=\s]/.test(flags);
 
 /** `builds`: those of --binary, which can come from images. */
-export function configsGiven(
-  {config = [], flags = '', to, harmless = []}: ConfigGiven,
-  builds: Builds = [],
-): MemberConfig[] {
+function choicesOf({to, harmless = []}: ConfigGiven, builds: Builds): ConfigChoices {
   const images = builds.flatMap(([release, {file}]) => {
     const facts = readImageFacts(file);
     return facts === undefined ? [] : [[release, facts] as const];
   });
-  const choices = {
+  return {
     targetImage: to?.includes(':') === true ? to.trim() : undefined,
     images: Object.fromEntries(images),
     harmless,
   };
-  return readConfigs(
-    config,
-    namesFile(flags) ? [{path: '--flags', form: 'command-line', text: `${flags}\n`}] : [],
-    choices,
-  );
+}
+
+const filesInFlags = ({flags = ''}: ConfigGiven): ConfigFile[] =>
+  namesFile(flags) ? [{path: '--flags', form: 'command-line', text: `${flags}\n`}] : [];
+
+/** For a command about one cluster. Throws InputError. */
+export const configsGiven = (given: ConfigGiven): MemberConfig[] =>
+  readConfigs(given.config ?? [], filesInFlags(given), choicesOf(given, []));
+
+/** All clusters of --config, also those that cannot be examined. Throws InputError. */
+export function clustersGiven(given: ConfigGiven, builds: Builds = []): ConfiguredCluster[] {
+  const files = filesAt(given.config ?? [], filesInFlags(given));
+  const {configs, unexamined, refusals} = surveyOf(files, true, choicesOf(given, builds));
+  const [first, second] = unexamined;
+  // A mistake in the only cluster hides no other result.
+  if (configs.length === 0 && second === undefined && first?.isRejected === true) throw new InputError(first.reason);
+  const refusal = refusals.find(({hasUnexamined}) => !hasUnexamined);
+  if (refusal !== undefined) throw new InputError(refusal.message);
+  return clustersOf(configs, unexamined);
+}
+
+/** Those of --before. A change can add the first cluster, so these files need not have one. Throws InputError. */
+export function clustersBefore(given: ConfigGiven, builds: Builds): ConfiguredCluster[] {
+  try {
+    const {configs, unexamined, refusals} = surveyOf(filesAt(given.before ?? []), true, choicesOf(given, builds));
+    const refusal = refusals.find(({isUnknownForm}) => isUnknownForm);
+    if (refusal !== undefined) throw new InputError(refusal.message);
+    return clustersOf(configs, unexamined);
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    throw new InputError(`--before ${error.message.replace(/^--config /, '')}`);
+  }
+}
+
+/** The flags of a file with those of --flags. */
+export function completeFlags(flags: UserFlags, given: ConfigGiven): UserFlags {
+  const token = flags['auth-token'];
+  // No user should have to copy a private key for a simulation. Real servers need the files.
+  const withKeys = token === undefined || given.check === true ? {} : {'auth-token': withOwnKeys(token)};
+  return {...flags, ...withKeys, ...ownFlags(given)};
 }
 
 /** The flags of the simulation; those of --flags replace those of --config. `releases` begins with the present one. Throws InputError. */
@@ -48,18 +84,20 @@ export function flagsGiven(
   {flags: text = '', check = false}: ConfigGiven,
   configs: readonly MemberConfig[],
   releases: readonly string[],
-): Pick<ConfigFlags, 'flags'> & Partial<ConfigFlags> & {readonly probes?: readonly string[]} {
+): Pick<ConfigFlags, 'flags'> &
+  Partial<ConfigFlags> & {readonly probes?: readonly string[]; readonly ofMembers?: readonly UserFlags[]} {
   const own = ownFlags({flags: text});
   requireFlags(releases[0] ?? '', own);
   if (configs.length === 0) return {flags: own};
-  const {flags, commandLine} = flagsOfConfigs(configs, releases);
-  // No user should have to copy a private key for a simulation. Real servers need the files.
-  const complete = (some: UserFlags): UserFlags => {
-    const token = some['auth-token'];
-    return {...some, ...(token === undefined || check ? {} : {'auth-token': withOwnKeys(token)}), ...own};
-  };
+  const {flags, commandLine, ofMembers} = flagsOfConfigs(configs, releases);
+  const complete = (some: UserFlags): UserFlags => completeFlags(some, {flags: text, check});
   const probes = [...new Set(configs.flatMap((config) => config.probes))];
-  return {flags: complete(flags), commandLine: complete(commandLine), ...(probes.length > 0 && {probes})};
+  return {
+    flags: complete(flags),
+    commandLine: complete(commandLine),
+    ...(configs.length > 1 && {ofMembers: ofMembers.map(complete)}),
+    ...(probes.length > 0 && {probes}),
+  };
 }
 
 /** Where the members' logs are, on their own machines. */

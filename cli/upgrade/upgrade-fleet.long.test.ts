@@ -1,4 +1,4 @@
-// `etcdsim upgrade` as a gate in CI: many clusters in one call, accepted conditions, and the cache.
+// `etcdsim upgrade` as a gate in CI: many clusters in one call, changes, accepted conditions, and the cache.
 import {spawnSync} from 'node:child_process';
 import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
@@ -16,11 +16,12 @@ const OLD = {release: '3.5.16', memberCount: 3};
 const FLEET = fleetOf({a: OLD, b: OLD, c: NEWEST_36, d: '3.6.11'});
 const fileAt = (path) => readFileSync(join(cwd, path), 'utf8');
 
-function upgrade(input, ...args) {
-  const env = {...process.env, XDG_CACHE_HOME: join(cwd, 'cache')};
-  const words = ['upgrade', '--config', '-', '--to', '3.6', ...SMALL, ...args];
-  return spawnSync(PROGRAM, words, {cwd, env, input, encoding: 'utf8'});
+function run(words, input = '', cache = join(cwd, 'cache')) {
+  const env = {...process.env, XDG_CACHE_HOME: cache};
+  return spawnSync(PROGRAM, ['upgrade', ...SMALL, ...words], {cwd, env, input, encoding: 'utf8'});
 }
+
+const upgrade = (input, ...args) => run(['--config', '-', '--to', '3.6', ...args], input);
 
 test('each cluster gets its answer, also from the cache, and a name is accepted only where it is meant', () => {
   const first = upgrade(FLEET, '--out', 'first', '--accept', 'a/store:outdated-member-lists', '--accept', 'typo');
@@ -59,9 +60,157 @@ test('a mistake names its cluster, and an option for one cluster names all', () 
     status: 2,
     stderr: expect.stringContaining('--snapshot is about one cluster, but --config shows 4: a/store, b/store'),
   });
-  expect(upgrade(fleetOf({a: OLD, z: {...OLD, flags: ['--no-such-flag']}}))).toMatchObject({
+  expect(upgrade(FLEET, '--use', 'b/store:typo')).toMatchObject({
     status: 2,
     stdout: '',
-    stderr: expect.stringContaining('the cluster z/store: '),
+    stderr: expect.stringContaining('the cluster b/store: --use typo'),
+  });
+  expect(upgrade(FLEET, '--before', 'missing.yaml')).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining('--before missing.yaml: no such file'),
   });
 });
+
+const one = (release, ...flags) => ({release, memberCount: 1, flags});
+const withDigest = (namespace) => fleetOf({[namespace]: '0'}).replace(':v0', `@sha256:${'1'.repeat(64)}`);
+/** The rows of the table, without its alignment. */
+const rowsIn = ({stdout}) =>
+  stdout
+    .split('\n\n')[1]
+    .split('\n')
+    .slice(1)
+    .map((line) => line.trim().replace(/ +/g, ' '));
+
+test('settings must fit the release of their own image, also if that is the target', () => {
+  const variable = fleetOf({c: NEWEST_36}).replace(
+    'volumeMounts',
+    'env: [{name: ETCD_ENABLE_V2, value: "true"}]\n          $&',
+  );
+  const result = upgrade(fleetOf({a: one(NEWEST_36, '--enable-v2'), b: one('3.5.16', '--no-such-flag')}) + variable);
+  expect([result.status, ...rowsIn(result)]).toEqual([
+    1,
+    `a/store ${NEWEST_36} failed needs a repair`,
+    `b/store 3.5.16 -> ${NEWEST_36} failed needs a repair`,
+    `c/store ${NEWEST_36} failed enable-v2-warned-in-3.6`,
+  ]);
+  expect(upgrade(variable, '--accept', 'enable-v2-warned-in-3.6').status).toBe(0);
+  const alone = upgrade(fleetOf({a: one(NEWEST_36, '--enable-v2')}));
+  expect([alone.status, alone.stdout]).toEqual([
+    1,
+    expect.stringMatching(/^NOT SAFE\. Remove --enable-v2 \(-: line 21\)/),
+  ]);
+});
+
+test('--before judges the way from the old release and flags to the new ones', () => {
+  const [old, gate] = ['--experimental-initial-corrupt-check=true', '--feature-gates=InitialCorruptCheck=true'];
+  const changes = {
+    kept: [one(NEWEST_36, old), one('3.7.5', old)],
+    replaced: [one(NEWEST_36, old), one('3.7.5', gate)],
+    v2: [one('3.5.33', '--enable-v2'), one(NEWEST_36)],
+    skips: [one('3.4.23'), one(NEWEST_36)],
+    down: [one('3.7.5'), one(NEWEST_36)],
+    unsimulated: [one('3.6.11'), one(NEWEST_36, '--max-concurrent-streams=5')],
+    moved: [one(NEWEST_36), one(NEWEST_36, '--data-dir=/data/other')],
+    same: [one('3.6.11'), one('3.6.11')],
+  };
+  const side = (at) => fleetOf(Object.fromEntries(Object.entries(changes).map(([name, both]) => [name, both[at]])));
+  writeFileSync(join(cwd, 'base.yaml'), side(0) + fleetOf({digest: NEWEST_36, gone: NEWEST_36}));
+  const result = upgrade(side(1) + withDigest('digest'), '--before', 'base.yaml', '--from', NEWEST_36);
+  expect([result.status, ...rowsIn(result)]).toEqual([
+    1,
+    `kept/store ${NEWEST_36} -> 3.7.5 failed needs a repair`,
+    `replaced/store ${NEWEST_36} -> 3.7.5 no problem found`,
+    expect.stringContaining(`v2/store 3.5.33 -> ${NEWEST_36} failed v2-api-in-3.6`),
+    `skips/store 3.4.23 -> ${NEWEST_36} failed needs a repair`,
+    `down/store 3.7.5 -> ${NEWEST_36} failed downgrade-to-3.6`,
+    `unsimulated/store 3.6.11 -> ${NEWEST_36} undecided`,
+    `moved/store ${NEWEST_36} failed data-dir-changes`,
+    `same/store 3.6.11 -> ${NEWEST_36} no problem found`,
+    'digest/store unknown undecided not-examined',
+  ]);
+  expect(result.stdout).toContain('The change removes gone/store.');
+}, 300_000);
+
+test('--before needs no target, and the base need not have a cluster', () => {
+  writeFileSync(join(cwd, 'empty.yaml'), '---\n');
+  const result = run(['--config', '-', '--before', 'empty.yaml'], fleetOf({a: '3.5.16'}));
+  expect([result.status, ...rowsIn(result)]).toEqual([0, 'a/store 3.5.16 same release']);
+});
+
+test('what was not examined gives exit code 3 until it is accepted', () => {
+  const script = fleetOf({c: NEWEST_36}).replace('- etcd\n', '- /start-etcd.sh\n');
+  const input = `${fleetOf({a: NEWEST_36}) + script + withDigest('d')}---\nkind: Etcd\nmetadata: {name: e}\n`;
+  const first = upgrade(input, '--out', 'open', '--accept', 'd/store:not-examined');
+  expect([first.status, ...rowsIn(first)]).toEqual([
+    3,
+    `a/store ${NEWEST_36} up to date`,
+    `c/store ${NEWEST_36} undecided not-examined`,
+    'd/store unknown accepted not-examined',
+    'e unknown undecided not-examined',
+  ]);
+  expect(fileAt('open/junit.xml')).toContain('tests="4" failures="0" errors="2" skipped="1"');
+  expect(fileAt('open/upgrade.html')).toContain('does not read this Etcd');
+  expect(upgrade(input, '--accept', 'not-examined').status).toBe(0);
+});
+
+test('--from only fills gaps, and a fact can be given for one cluster', () => {
+  const kubeadm = '---\nkind: ClusterConfiguration\nclusterName: k\nkubernetesVersion: v1.36.0\n';
+  const facts = ['--from', NEWEST_36, '--from', 'c/store:3.6.17', '--from', 'a/store:3.6.17', '--was', 'x/store:none'];
+  const input = fleetOf({a: '3.6.11'}) + withDigest('b') + withDigest('c') + kubeadm;
+  const {stdout, stderr} = upgrade(input, ...facts, '--members', 'k:1', '--use', 'c/store:health', '--json');
+  const seen = JSON.parse(stdout).clusters.map(({from, answer: {allowed}}) =>
+    [from, allowed.use, allowed.members].join(' '),
+  );
+  expect(seen).toEqual(['3.6.11 plain 1', `${NEWEST_36}  `, '3.6.17 health 1', '3.6.8 plain 1']);
+  expect(stderr).toContain('--from a/store:3.6.17 is not used, because its files name 3.6.11');
+  expect(stderr).toContain('--was x/store:…: no cluster has this name');
+}, 300_000);
+
+test('each member is judged with its own settings, in any order of the files', () => {
+  const answerFor = (...settings) => {
+    const files = settings.flatMap((text, at) => {
+      writeFileSync(join(cwd, `m${at}.yml`), `name: m${at}\ndata-dir: /d\n${text}\n`);
+      return ['--config', `m${at}.yml`];
+    });
+    const {gate, runCount} = JSON.parse(
+      run([...files, '--from', '3.5.33', '--to', '3.6', '--members', '1', '--json']).stdout,
+    );
+    return {
+      names: gate.items
+        .filter(({fails}) => fails)
+        .map(({name}) => name)
+        .sort(),
+      runCount,
+    };
+  };
+  const [on, off] = ['enable-v2: true', 'enable-v2: false'];
+  expect(answerFor(off, off, on).names).toContain('v2-api-in-3.6');
+  expect(answerFor(off, off, on)).toEqual(answerFor(on, off, off));
+  expect(answerFor('pre-vote: true', 'pre-vote: false').runCount).toBeGreaterThan(
+    answerFor('pre-vote: true', 'pre-vote: true').runCount,
+  );
+}, 300_000);
+
+test('the gate of 0.8.0 gives the same table, and its page has all that its texts warn of', () => {
+  const archive = join(import.meta.dirname, '../testing/stored/0.8.0/gate.tar.gz');
+  const folder = mkdtempSync(join(cwd, 'stored-'));
+  expect(spawnSync('tar', ['-xzf', archive, '-C', folder]).status).toBe(0);
+  const input = readFileSync(join(folder, 'fleet.yaml'), 'utf8');
+  const words = ['--config', '-', '--to', '3.6.18', '--accept', 'team-a/store:17009', '--out', 'now'];
+  const {status, stdout} = run(words, input, join(folder, 'gate-cache'));
+  expect([status, stdout.split('\n')[0]]).toEqual([
+    0,
+    'PASSED  3 clusters: 1 accepted, 1 with no problem found, 1 up to date',
+  ]);
+  expect(stdout).not.toContain('cache');
+  const tableOf = (text) =>
+    JSON.parse(text).clusters.map(({name, from, to, result, items}) => ({name, from, to, result, items}));
+  expect(tableOf(fileAt('now/upgrade.json'))).toEqual(tableOf(readFileSync(join(folder, 'gate/upgrade.json'), 'utf8')));
+
+  const page = fileAt('now/upgrade.html');
+  const warnings = ['3.4.20 → 3.5.37 → 3.6.18', 'can end in an empty database', 'connections with TLS', 'Known bug'];
+  for (const text of warnings) expect(page).toContain(text);
+  const [, script] = /`bash (\S+) 1 \S+`/.exec(page);
+  expect(fileAt(`now/${script}`)).toContain('team-a');
+  expect(page).not.toContain('Was it older?');
+}, 300_000);

@@ -1,46 +1,45 @@
-// cli/upgrade/upgrade-fleet.ts: `etcdsim upgrade` for configurations that show several clusters.
-import {dirname, join, relative, sep} from 'node:path';
-import {requireFolder, writeText} from '../../base/host/files.ts';
+// cli/upgrade/upgrade-fleet.ts: `etcdsim upgrade` for configurations that show several clusters, or a change.
+// Guarantee: each cluster has a row, also one that could not be examined.
+import {dirname, join} from 'node:path';
+import {requireFolder} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
-import type {UpgradeAnswer} from '../../commands/upgrade/answer.ts';
-import {upgradeLines} from '../../commands/upgrade/answer-text.ts';
-import {answerDocument} from '../../commands/upgrade/document/answer-document.ts';
-import {verdictOf} from '../../commands/upgrade/document/verdict.ts';
 import {AnswerCache, folderOfAnswers} from '../../commands/upgrade/fleet/answer-cache.ts';
-import {
-  type FleetRow,
-  fleetJunit,
-  fleetLines,
-  fleetPage,
-  resultOfFleet,
-} from '../../commands/upgrade/fleet/fleet-report.ts';
-import type {Gate} from '../../commands/upgrade/gate-result.ts';
 import {pagePath} from '../../commands/upgrade/page/write-page.ts';
 import type {ConfiguredCluster} from '../../deployment/config/clusters.ts';
-import {renderUpgradePage} from '../../reports/bundle.ts';
+import {type Predecessor, pairsOf} from '../../deployment/config/pairs.ts';
 import {listed} from '../../reports/format.ts';
-import {wrapped} from '../../reports/wrap.ts';
 import {tellExitCode} from '../exit-code.ts';
 import {DEFAULT_OUT} from '../output/default-out.ts';
-import {type Asked, answerTo, ask, jsonOf, type UpgradeGiven} from './upgrade-answer.ts';
+import {fleetInputsOf, NotExamined} from './fleet-inputs.ts';
+import {type Judged, reportFleet} from './fleet-output.ts';
+import {type Asked, answerTo, ask, type UpgradeGiven} from './upgrade-answer.ts';
 import type {Builds} from './upgrade-binaries.ts';
-import {conclusionOf, Gatekeeper, rowOf} from './upgrade-gate.ts';
-import {writeUpgradeScript} from './upgrade-steps.ts';
-
-interface Judged {
-  readonly answer: UpgradeAnswer;
-  readonly gate: Gate;
-  readonly row: FleetRow;
-}
+import {clustersBefore} from './upgrade-config.ts';
+import type {Facts, GivenFacts} from './upgrade-facts.ts';
+import {conclusionOf, Gatekeeper} from './upgrade-gate.ts';
+import {ofKubernetes} from './upgrade-releases.ts';
 
 const NAMES_SHOWN = 3;
 
-/** Throws InputError if an option describes one cluster. */
-export function requireFleetOptions(given: UpgradeGiven, clusters: readonly ConfiguredCluster[]): void {
+/** The first of the given options that describes one cluster. */
+export function optionOfOneCluster(given: UpgradeGiven): string | undefined {
   const {dataDir, walDir, snapshot, endpoints, fetchSnapshot, check: rehearse, cost} = given;
   const options = {'data-dir': dataDir, 'wal-dir': walDir, snapshot, endpoints, 'fetch-snapshot': fetchSnapshot};
-  const [option] = Object.entries({...options, rehearse, cost}).find(([, value]) => value !== undefined) ?? [];
+  return Object.entries({...options, rehearse, cost}).find(([, value]) => value !== undefined)?.[0];
+}
+
+/** Throws InputError. */
+export function requireFleetOptions(given: UpgradeGiven, clusters: readonly ConfiguredCluster[]): void {
+  const option = optionOfOneCluster(given);
+  if (given.before !== undefined && clusters.length === 0)
+    throw new InputError('--before has the files before a change; add --config with the files after it');
+  if (given.before !== undefined && option !== undefined)
+    throw new InputError(`--${option} and --before cannot be combined; give the running cluster's files with --config`);
+  if (given.before === undefined && (given.to ?? given.kubernetes) === undefined)
+    throw new InputError(
+      'upgrade: say where the clusters should go, as in --to 3.6, or add --before to judge a change',
+    );
   if (option === undefined) return;
   const names = clusters.slice(0, NAMES_SHOWN).map(({name}) => name);
   const others = clusters.length > NAMES_SHOWN ? [`${clusters.length - NAMES_SHOWN} more`] : [];
@@ -51,73 +50,67 @@ export function requireFleetOptions(given: UpgradeGiven, clusters: readonly Conf
   );
 }
 
-async function askFor({name, configs}: ConfiguredCluster, given: UpgradeGiven, builds: Builds): Promise<Asked> {
+interface Fleet {
+  readonly given: UpgradeGiven;
+  readonly builds: Builds;
+  /** Sentences for each answer. */
+  readonly notes: readonly string[];
+}
+
+/** A string says why the cluster cannot be examined. Throws InputError. */
+async function askFor(
+  cluster: ConfiguredCluster,
+  predecessor: Predecessor | undefined,
+  own: Facts,
+  {given: general, builds, notes: common}: Fleet,
+): Promise<Asked | string> {
   try {
-    return await ask(given, {configs, builds});
+    const {given, configs, before, notes} = fleetInputsOf(cluster, predecessor, general, own);
+    const {circumstances, ...asked} = await ask(given, {configs, before, builds, isInFleet: true});
+    return {...asked, circumstances: {...circumstances, notes: [...common, ...notes, ...(circumstances.notes ?? [])]}};
   } catch (error) {
+    if (error instanceof NotExamined) return printable(error.message);
     if (!(error instanceof InputError)) throw error;
-    throw new InputError(`the cluster ${printable(name)}: ${error.message}`);
+    throw new InputError(`the cluster ${printable(cluster.name)}: ${error.message}`);
   }
 }
 
-/** The number keeps apart names that differ only in what a file name cannot have. */
-const fileNameOf = (name: string, at: number): string => `${at + 1}-${name.replace(/[^\w.-]+/g, '-').slice(-80)}.txt`;
-
-async function writeReports(page: string, rows: readonly FleetRow[], json: string): Promise<void> {
-  const folder = dirname(page);
-  const hrefOf = (path: string): string => `./${relative(folder, path).split(sep).map(encodeURIComponent).join('/')}`;
-  writeText(page, await renderUpgradePage(fleetPage(rows, hrefOf), fleetLines(rows).join('\n')));
-  writeText(join(folder, 'junit.xml'), fleetJunit(rows));
-  writeText(page.replace(/\.html?$/i, '.json'), `${json}\n`);
-}
-
-function closingLines(rows: readonly FleetRow[], {simulatedCount, storedCount}: AnswerCache, page?: string): string[] {
-  const scripts = rows.flatMap(({name, script}) => (script === undefined ? [] : printable(`  ${name}: ${script}`)));
-  const canAccept = rows.some(({items}) => items.some(({name, fails}) => fails && name !== undefined));
-  const sentences = [
-    ...(canAccept ? ['To let the job pass all the same, add --accept NAME, or --accept CLUSTER:NAME.'] : []),
-    ...(storedCount === 0 ? [] : [`${storedCount} of ${storedCount + simulatedCount} results came from the cache.`]),
-    page === undefined ? 'Add --out for a page, JUnit, and the whole answer of each cluster.' : `Page: ${page}`,
-  ];
-  return [
-    ...(scripts.length === 0 ? [] : ['', 'The scripts:', ...scripts]),
-    '',
-    ...sentences.flatMap((one) => wrapped(one)),
-  ];
+/** --kubernetes can name the present release, which must then only fill gaps, as --from does. */
+function fleetOf(typed: UpgradeGiven, builds: Builds): Fleet {
+  const notes: string[] = [];
+  const {kubernetes: _kubernetes, ...others} = typed;
+  return {given: {...others, ...ofKubernetes(typed, notes)}, builds, notes};
 }
 
 /** Prints the table, and returns the exit code of the worst cluster. Throws InputError. */
 export async function fleetCommand(
   given: UpgradeGiven,
+  facts: GivenFacts,
   clusters: readonly ConfiguredCluster[],
   builds: Builds,
 ): Promise<number> {
+  const pairs = given.before === undefined ? undefined : pairsOf(clusters, clustersBefore(given, builds));
   const page = given.out === undefined ? undefined : pagePath(given.out);
   const out = page === undefined ? DEFAULT_OUT : dirname(page);
   if (page !== undefined) requireFolder(join(out, 'clusters'), '--out');
-  const [keeper, cache] = [new Gatekeeper(given), new AnswerCache(folderOfAnswers())];
-  const questions: {readonly name: string; readonly asked: Asked}[] = [];
-  for (const cluster of clusters) questions.push({name: cluster.name, asked: await askFor(cluster, given, builds)});
-  for (const {asked} of questions) await keeper.newerPatchFor(asked.question.upgrade.route.at(-1)?.release ?? '');
+  const [fleet, keeper, cache] = [fleetOf(given, builds), new Gatekeeper(given), new AnswerCache(folderOfAnswers())];
+  const questions = new Map<string, Asked | string>();
+  for (const cluster of clusters)
+    questions.set(cluster.name, await askFor(cluster, pairs?.predecessors.get(cluster), facts.of(cluster.name), fleet));
+  for (const asked of questions.values())
+    if (typeof asked !== 'string') await keeper.newerPatchFor(asked.question.upgrade.route.at(-1)?.release ?? '');
   const judged: Judged[] = [];
-  for (const [at, {name, asked}] of questions.entries()) {
+  for (const [name, asked] of questions) {
+    if (typeof asked === 'string') {
+      judged.push({name, answer: undefined, gate: keeper.judgeUnexamined(asked, name)});
+      continue;
+    }
     const answer = await answerTo(asked, out, cache.remember);
     const gate = await keeper.judge(answer, name);
-    const circumstances = {...asked.circumstances, gate};
-    const script = given.plan === true ? writeUpgradeScript(answer, page, [])?.path : undefined;
-    const answerPath = page && join(out, 'clusters', fileNameOf(name, at));
-    if (answerPath !== undefined)
-      writeText(answerPath, `${upgradeLines(answerDocument(answer, circumstances)).join('\n')}\n`);
-    const row = rowOf(name, answer, {verdict: verdictOf(answer, circumstances)}, gate);
-    judged.push({answer, gate, row: {...row, answerPath, script}});
+    const hasNoTarget = gate.result === 'up-to-date' && fleet.given.to === undefined;
+    judged.push({name, asked, answer, gate: hasNoTarget ? {...gate, result: 'same-release'} : gate});
   }
-  const rows = judged.map(({row}) => row);
-  const json = (): string => {
-    const all = judged.map(({row, answer}) => ({...row, answer: jsonOf(answer)}));
-    return JSON.stringify({result: resultOfFleet(rows), clusters: all}, undefined, 2);
-  };
-  if (page !== undefined) await writeReports(page, rows, json());
-  console.log(given.json === true ? json() : [...fleetLines(rows), ...closingLines(rows, cache, page)].join('\n'));
+  await reportFleet(judged, {given, page, cache, removed: pairs?.removed.map(({name}) => name)});
   keeper.warnOfUnused();
   return tellExitCode(conclusionOf(judged));
 }

@@ -3,7 +3,7 @@ import {printable} from '../../base/printable.ts';
 import type {UpgradeAnswer} from '../../commands/upgrade/answer.ts';
 import type {AnswerDocument} from '../../commands/upgrade/document/document.ts';
 import type {FleetRow} from '../../commands/upgrade/fleet/fleet-report.ts';
-import {gateOf} from '../../commands/upgrade/gate.ts';
+import {gateOf, gateOfUnexamined} from '../../commands/upgrade/gate.ts';
 import type {Gate} from '../../commands/upgrade/gate-result.ts';
 import {newerPatchThan} from '../../deployment/binaries/newer-patch.ts';
 import {stagesFrom} from '../../deployment/steps/route.ts';
@@ -17,7 +17,7 @@ export interface GateGiven {
   readonly failOnNewerPatch?: boolean;
 }
 
-const releasesOf = ({upgrade}: UpgradeAnswer): string[] =>
+export const releasesOf = ({upgrade}: UpgradeAnswer): string[] =>
   stagesFrom(upgrade.route, upgrade.now).map(({release}) => release);
 
 export class Gatekeeper {
@@ -41,10 +41,20 @@ export class Gatekeeper {
 
   /** `cluster`: its name, if it has a configuration. Throws InputError. */
   async judge(answer: UpgradeAnswer, cluster: string | undefined): Promise<Gate> {
-    const {acceptedNames = [], failOnNotice: failsOnNotices = false} = this.given;
-    const nameIn = (text: string): string => (text.startsWith(`${cluster}:`) ? text.slice(`${cluster}:`.length) : text);
+    const {failOnNotice: failsOnNotices = false} = this.given;
     const newerPatch = await this.newerPatchFor(releasesOf(answer).at(-1) ?? '');
-    const gate = gateOf(answer, {accepted: acceptedNames.map(nameIn), failsOnNotices, newerPatch});
+    return this.withAccepted(cluster, (accepted) => gateOf(answer, {accepted, failsOnNotices, newerPatch}));
+  }
+
+  /** `reason`: why the cluster has no answer. */
+  judgeUnexamined(reason: string, cluster: string): Gate {
+    return this.withAccepted(cluster, (accepted) => gateOfUnexamined(reason, accepted));
+  }
+
+  private withAccepted(cluster: string | undefined, gateWith: (accepted: readonly string[]) => Gate): Gate {
+    const {acceptedNames = []} = this.given;
+    const nameIn = (text: string): string => (text.startsWith(`${cluster}:`) ? text.slice(`${cluster}:`.length) : text);
+    const gate = gateWith(acceptedNames.map(nameIn));
     for (const text of acceptedNames) if (gate.items.some(({name}) => name === nameIn(text))) this.used.add(text);
     return gate;
   }
@@ -64,16 +74,18 @@ export function rowOf(
 ): FleetRow {
   const releases = releasesOf(answer);
   const remarks = verdict.blocks.flatMap((block) => (block.kind === 'list' ? block.items : []));
-  return {name, from: releases[0] ?? '', to: releases.at(-1) ?? '', headline: verdict.headline, remarks, ...gate};
+  return {name, from: releases[0], to: releases.at(-1), headline: verdict.headline, remarks, ...gate};
 }
 
-/** A cluster that has the target needs no run. */
+/** A cluster that has the target needs no run. One without an answer counts only once the user has accepted that. */
 export function conclusionOf(
-  judged: readonly {readonly answer: UpgradeAnswer; readonly gate: Gate}[],
+  judged: readonly {readonly answer: UpgradeAnswer | undefined; readonly gate: Gate}[],
   ...more: readonly Evidence[]
 ): Conclusion {
   const has = (result: Gate['result']): boolean => judged.some(({gate}) => gate.result === result);
   const found = has('failed') ? 'violation' : has('undecided') ? 'unknown' : 'ok';
-  const count = Math.min(...judged.map(({answer}) => (answer.isUpToDate === true ? 1 : answer.runCount)));
+  const count = Math.min(
+    ...judged.map(({answer}) => (answer === undefined || answer.isUpToDate === true ? 1 : answer.runCount)),
+  );
   return conclude(found, {count, lack: 'no cluster was tried', advice: 'describe yours with fewer options'}, ...more);
 }

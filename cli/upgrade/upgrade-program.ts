@@ -10,6 +10,12 @@ import {collect} from '../options/values.ts';
 
 const DEFAULT_SIZES = 'default: what your inputs show, or else 1, 3 and 5';
 
+const FOR_ONE_CLUSTER = [
+  'With several clusters, --from, --was, --members, --cluster-history, --use and',
+  '--flags apply to all. To describe one cluster, repeat the option with its name,',
+  'as in --was team-a/store:3.4.23.',
+].join('\n');
+
 const appended = (more: string, before?: string): string => (before === undefined ? more : `${before},${more}`);
 
 export function addUpgrade(program: Command, exits: Exits): void {
@@ -21,7 +27,8 @@ export function addUpgrade(program: Command, exits: Exits): void {
     .optionsGroup('The upgrade:')
     .option(
       '--from <x.y.z>',
-      'the release that the cluster runs now, or its image or image tag (default: that of the image in --config)',
+      'the release that the cluster runs now, or its image or image tag (default: that of the image in --config); with several clusters, only for those whose files name none',
+      collect,
     )
     .option('--to <x.y.z>', 'the release to upgrade or downgrade to, or its image; 3.6 is the newest patch of 3.6')
     .option('--via <a,b,…>', 'intermediate releases (default: the newest patch of each minor between)')
@@ -37,35 +44,8 @@ export function addUpgrade(program: Command, exits: Exits): void {
         Object.keys(METHODS),
         ways.join('; '),
       ).default('in-place'),
-    )
-    .optionsGroup('Your cluster:')
-    .option(
-      '--config <file>',
-      'how the members are started: a static pod, StatefulSet, Compose file, systemd unit, environment file, configuration file or command line; - reads it from a pipe. You can repeat the option, also for several clusters',
-      collect,
-      [],
     );
-  command
-    .option(
-      '--data-dir <dir,…>',
-      'data directories of your members, or archives of them (tar, tar.gz, zip); they are only read. You can repeat the option',
-      appended,
-    )
-    .option('--wal-dir <dir,…>', 'separate WAL directories of your members, in the order of --data-dir', appended)
-    .option(
-      '--snapshot <file>',
-      'a file of `etcdctl snapshot save`, which may be compressed; etcdsim checks the cluster that it came from (with --by restoring, a cluster restored from it)',
-    )
-    .option(
-      '--was <a,b,…>',
-      'the releases that the cluster ran earlier, oldest first, or none (default: try both none and the previous minor release)',
-    )
-    .addOption(listedOption('--members <n,…>', 'sizes of the cluster', SIZES.toSorted(), DEFAULT_SIZES))
-    .addOption(clusterHistory)
-    .addOption(oldHistory)
-    .addOption(listedOption('--use <name,…>', 'what clients do', PROPERTIES.use, 'default: all'))
-    .option('--flags <flags>', "flags of your members, as in '--quota-backend-bytes=8000000000 --pre-vote'");
-  withEndpointOptions(command).optionsGroup('In CI:');
+  withEndpointOptions(withClusterOptions(command, [clusterHistory, oldHistory])).optionsGroup('In CI:');
   addFailOn(addAccept(command, ['name', 'config']), ['notice', 'newerPatch'])
     .optionsGroup('Runs:')
     .addOption(seedsOption('for each kind of cluster; default: 1..1'))
@@ -89,7 +69,7 @@ export function addUpgrade(program: Command, exits: Exits): void {
       '--cost [requests]',
       "with --rehearse: measure the members' memory and CPU time under the same load before and after (default: 50000 requests)",
     )
-    .addHelpText('after', '\nExample: etcdsim upgrade --from 3.5.9 --to 3.6')
+    .addHelpText('after', `\n${FOR_ONE_CLUSTER}\n\nExample: etcdsim upgrade --from 3.5.9 --to 3.6`)
     .action(exits(async (given) => (await import('./upgrade-command.ts')).upgradeCommand(given)));
 }
 
@@ -101,7 +81,7 @@ function renamedOptions() {
       'what has happened to the cluster',
       PROPERTIES.past,
       'default: all that are possible',
-    ),
+    ).argParser(collect),
     '--history',
   );
   const [steps, oldPlan] = withOldName(
@@ -117,6 +97,43 @@ function renamedOptions() {
   );
   return {clusterHistory, oldHistory, steps, oldPlan, rehearse, oldCheck};
 }
+
+const withClusterOptions = (command: Command, [clusterHistory, oldHistory]: readonly [Option, Option]): Command =>
+  command
+    .optionsGroup('Your cluster:')
+    .option(
+      '--config <file>',
+      'how the members are started: a static pod, StatefulSet, EtcdCluster, configuration of kubeadm, Compose file, systemd unit, environment file, configuration file or command line; - reads it from a pipe. You can repeat the option, also for several clusters',
+      collect,
+      [],
+    )
+    .option(
+      '--before <file>',
+      'the files of --config before a change, such as a pull request: each cluster then goes from its old release and flags to its new ones, and --to is only for those that keep their release. You can repeat the option',
+      collect,
+    )
+    .option(
+      '--data-dir <dir,…>',
+      'data directories of your members, or archives of them (tar, tar.gz, zip); they are only read. You can repeat the option',
+      appended,
+    )
+    .option('--wal-dir <dir,…>', 'separate WAL directories of your members, in the order of --data-dir', appended)
+    .option(
+      '--snapshot <file>',
+      'a file of `etcdctl snapshot save`, which may be compressed; etcdsim checks the cluster that it came from (with --by restoring, a cluster restored from it)',
+    )
+    .option(
+      '--was <a,b,…>',
+      'the releases that the cluster ran earlier, oldest first, or none (default: try both none and the previous minor release)',
+      collect,
+    )
+    .addOption(
+      listedOption('--members <n,…>', 'sizes of the cluster', SIZES.toSorted(), DEFAULT_SIZES).argParser(collect),
+    )
+    .addOption(clusterHistory)
+    .addOption(oldHistory)
+    .addOption(listedOption('--use <name,…>', 'what clients do', PROPERTIES.use, 'default: all').argParser(collect))
+    .option('--flags <flags>', "flags of your members, as in '--quota-backend-bytes=8000000000 --pre-vote'", collect);
 
 const withEndpointOptions = (command: Command): Command =>
   command

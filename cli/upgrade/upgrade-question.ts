@@ -5,6 +5,8 @@ import {possibleSettings} from '../../commands/upgrade/explore.ts';
 import {configsBefore, type Way, wayTo} from '../../commands/upgrade/half-way.ts';
 import {needsRuns, statesAfterRestore} from '../../commands/upgrade/with-states.ts';
 import type {MemberConfig} from '../../deployment/config/member-config.ts';
+import {preventsRuns, problemsOnOwnRelease} from '../../deployment/config/own-release.ts';
+import type {RestartProblem} from '../../deployment/config/restart-problems.ts';
 import {mergeFacts} from '../../deployment/data/cluster-facts.ts';
 import {clusterSize} from '../../deployment/data/cluster-size.ts';
 import type {UserData} from '../../deployment/data/user-data.ts';
@@ -13,6 +15,7 @@ import {type Examination, examine} from '../../deployment/examination/examine.ts
 import type {LiveCluster} from '../../deployment/examination/live/read-cluster.ts';
 import {requireRelease} from '../../deployment/examination/member-releases.ts';
 import type {ClusterState} from '../../deployment/examination/states/state.ts';
+import {requireFlags, type UserFlags} from '../../deployment/steps/flags.ts';
 import {pathThrough, stagesFrom} from '../../deployment/steps/route.ts';
 import type {Allowed, Method, Property, Setting} from '../../deployment/steps/setting.ts';
 import {METHODS, PROPERTIES, SIZES, sizeValueOf} from '../../deployment/steps/setting.ts';
@@ -45,17 +48,23 @@ export interface Question {
   /** Present if the route is that of a change that has begun. */
   readonly way?: Way | undefined;
   readonly isUpToDate?: true;
+  /** The flags of each member, if several have files. */
+  readonly ofMembers?: readonly UserFlags[] | undefined;
+  /** What the files show without a route. */
+  readonly problems?: readonly RestartProblem[];
   /** The releases that were added to the route. */
   readonly addedStops: readonly string[];
   /** Sentences about the inputs. */
   readonly notes: readonly string[];
 }
 
-interface Context {
+export interface Context {
   readonly live?: LiveCluster | undefined;
   readonly binaries?: readonly string[];
   /** --to as it was typed. Half-way through a change of the minor, a minor means the patch that members have. */
   readonly typedTo?: string | undefined;
+  /** The release of the members comes from their files, or fills a gap in a fleet. It overrules no image. */
+  readonly isReleaseOfFiles?: boolean;
 }
 
 /** Throws InputError and DamagedDir. */
@@ -107,7 +116,14 @@ export async function questionOf(
     throw new InputError(
       `--to ${to}: the data shows only that the cluster runs etcd ${minorOf(present)}; add --from with its patch, as \`etcd --version\` prints it`,
     );
-  if (way === undefined && (isUpToDate || !needsRuns(states, way))) {
+  // A release that the user has typed can be the mistake, so flagsGiven() reports that as one.
+  const {isReleaseOfFiles = false} = context;
+  const isJudged = way === undefined && needsRuns(states, way) && (isReleaseOfFiles || isUpToDate);
+  const releaseOf = ({release = present}: MemberConfig): string => (isReleaseOfFiles ? release : present);
+  const problems = isJudged ? problemsOnOwnRelease(configs, releaseOf) : [];
+  if (isUpToDate) requireFlags(present, ownFlags(given));
+  const isBroken = problems.some(preventsRuns);
+  if (way === undefined && (isUpToDate || isBroken || !needsRuns(states, way))) {
     const route = [...new Set(isUpToDate ? [present] : [present, ...next])].map((release) => ({release}));
     const upgrade = {route, now: present, by: methodOf(given.by), flags: ownFlags(given), ...(facts && {facts})};
     return {
@@ -117,17 +133,19 @@ export async function questionOf(
       states,
       addedStops: [],
       notes: uncompared,
-      ...(isUpToDate && {isUpToDate}),
+      problems,
+      ...(isUpToDate && !isBroken && {isUpToDate}),
     };
   }
   if (way === undefined && read !== undefined && facts !== undefined) requireRelease(facts, present);
   // A run begins its own downgrade job, which these files have already. The surveys have whole WALs, which no run needs.
   const data = read === undefined || way?.hasDowngradeJob === true ? undefined : {...read, inputs: undefined};
   const ends = way === undefined ? {from: present, to} : {from: way.from, to: way.to};
-  const {upgrade, allowed} = upgradeOf({...given, ...ends}, configs, {...context, data, facts, way});
+  const {upgrade, allowed, ofMembers} = upgradeOf({...given, ...ends}, configs, {...context, data, facts, way});
   const stops = stagesFrom(upgrade.route, upgrade.now).map(({release}) => release);
   const addedStops = stops.slice(1, -1).filter((release) => !next.includes(release));
-  return {upgrade, allowed, data, states, way, addedStops, notes: [...(data?.notes ?? []), ...uncompared]};
+  const notes = [...(data?.notes ?? []), ...uncompared];
+  return {upgrade, allowed, ofMembers, problems, data, states, way, addedStops, notes};
 }
 
 /** A minor means its newest patch, and a cluster can have a newer one than etcdsim knows. */
@@ -146,7 +164,7 @@ function upgradeOf(
   given: QuestionGiven & {readonly from: string; readonly to: string},
   configs: readonly MemberConfig[],
   {data, facts, way, binaries = []}: Context & Pick<Question, 'data' | 'way'> & Pick<Examination, 'facts'>,
-): Pick<Question, 'upgrade' | 'allowed'> {
+): Pick<Question, 'upgrade' | 'allowed' | 'ofMembers'> {
   const {from: now, to} = given;
   const stops = [
     ...pastGiven(given),
@@ -159,7 +177,7 @@ function upgradeOf(
   const ahead = path.slice(path.indexOf(now));
   // The database of a snapshot is past these releases, so only the generated clusters go through them.
   const named = data === undefined ? [] : path.slice(0, -ahead.length);
-  const flags = flagsGiven(given, configsBefore(way, configs), ahead);
+  const {ofMembers, ...flags} = flagsGiven(given, configsBefore(way, configs), ahead);
   const size = clusterSize({facts, chosen: sizesGiven(given), configs, flags: flags.flags});
   const upgrade = {
     route: path.slice(named.length).map((release) => ({release})),
@@ -181,7 +199,7 @@ function upgradeOf(
       : allowedWith(data);
   if (possibleSettings(upgrade, allowed).length === 0)
     throw new InputError(`--cluster-history ${given.history}: no cluster that was created on ${path[0]} can have it`);
-  return {upgrade, allowed};
+  return {upgrade, allowed, ofMembers};
 }
 
 /** A restore can skip minors, go back, or stay on its release. */
@@ -202,11 +220,12 @@ async function restoreQuestion(
   if (data?.snapshot === undefined)
     throw new InputError('--by restoring: add --snapshot with the backup, or --endpoints and --fetch-snapshot');
   requireRelease(data.facts, data.release);
+  const {ofMembers, ...flags} = flagsGiven(given, configs, [data.release, release]);
   const upgrade: Upgrade = {
     route: [{release: data.release}, {release}],
     now: data.release,
     by: 'restoring',
-    ...flagsGiven(given, configs, [data.release, release]),
+    ...flags,
     data: data.members.map((member) => ({...member, files: new Map()})),
     backup: data.snapshot.file,
     // The alarms and the size that count are those in the file.
@@ -216,6 +235,7 @@ async function restoreQuestion(
   return {
     upgrade,
     allowed: allowedWith(data),
+    ofMembers,
     data,
     states: statesAfterRestore(states),
     addedStops: [],

@@ -32,8 +32,10 @@ export function withExactReleases<Given extends ReleasesGiven>(
 ): {readonly given: Given; readonly notes: readonly string[]} {
   const notes: string[] = [];
   const wanted = {...given, ...ofKubernetes(given, notes)};
-  const {release: from, notes: assumed} = presentRelease({live, configs, release: wanted.from});
-  notes.push(...assumed);
+  const {release: shown, notes: assumed} = presentRelease({live, configs, release: wanted.from});
+  const ofKubeadm = shown === undefined ? releaseOfKubeadm(configs) : undefined;
+  const from = shown ?? ofKubeadm?.release;
+  notes.push(...assumed, ...(ofKubeadm === undefined ? [] : [ofKubeadm.note]));
   const named = {was: wanted.was, from, via: wanted.via, to: wanted.to};
   const exact: Record<string, string> = {};
   const route: string[] = [];
@@ -55,8 +57,19 @@ export function withExactReleases<Given extends ReleasesGiven>(
 export const anyReleaseNamed = (text: string, option: string, taken?: TakenReleases): string =>
   releaseNamed(text, option, taken, [normalizeRelease(text)].filter(isNewerThanTables));
 
+/** For a file that names only its version of Kubernetes. Undefined: kubeadm's etcd is not known for that version. */
+export function releaseOfKubeadm(configs: readonly MemberConfig[]): ReturnType<typeof etcdOfKubernetes> | undefined {
+  const version = configs.find(({environment}) => environment.kubernetes !== undefined)?.environment.kubernetes;
+  try {
+    return version === undefined ? undefined : etcdOfKubernetes(version, true);
+  } catch (error) {
+    if (error instanceof InputError) return undefined;
+    throw error;
+  }
+}
+
 /** One version is the target, or with --to the start. Several are the way. */
-function ofKubernetes({kubernetes, from, via, to}: ReleasesGiven, notes: string[]): PathGiven {
+export function ofKubernetes({kubernetes, from, via, to}: ReleasesGiven, notes: string[]): PathGiven {
   if (kubernetes === undefined) return {};
   const versions = kubernetes.split(',');
   const hasStart = versions.length > 1 || to !== undefined;

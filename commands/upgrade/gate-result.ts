@@ -1,8 +1,8 @@
 // commands/upgrade/gate-result.ts: what gate.ts says about an answer, as the JSON has it.
 
-/** A reason makes the verdict NOT SAFE. A notice does not. */
+/** A reason makes the verdict NOT SAFE, and a gap makes it UNDECIDED. A notice does neither. */
 export interface GateItem {
-  readonly kind: 'reason' | 'notice';
+  readonly kind: 'reason' | 'gap' | 'notice';
   /** Absent: it cannot be accepted, because the steps do not avoid it and every such cluster has it. */
   readonly name?: string | undefined;
   readonly text: string;
@@ -10,7 +10,8 @@ export interface GateItem {
   readonly fails: boolean;
 }
 
-export type GateResult = 'up-to-date' | 'passed' | 'accepted' | 'undecided' | 'failed';
+/** `same-release`: a change leaves the release as it is, and no other target was given. */
+export type GateResult = 'up-to-date' | 'same-release' | 'passed' | 'accepted' | 'undecided' | 'failed';
 
 export interface Gate {
   readonly result: GateResult;

@@ -1,5 +1,7 @@
 // commands/upgrade/gate.ts: whether an answer lets a job of CI pass. Each reason and each notice has a name that a team can accept.
-// Guarantee: a name accepts nothing else, and no acceptance makes green what was not tried.
+// Guarantee: a name accepts nothing else, and accepting a reason makes nothing green that was not tried.
+import {printable} from '../../base/printable.ts';
+import {placeOf} from '../../deployment/config/member-config.ts';
 import {counted} from '../../reports/format.ts';
 import {minorOf} from '../../server-core/release/release.ts';
 import type {UpgradeAnswer} from './answer.ts';
@@ -56,6 +58,7 @@ function notices(answer: UpgradeAnswer): Named[] {
 /** What would make the verdict UNDECIDED, if no reason made it worse. */
 function hasGap(answer: UpgradeAnswer): boolean {
   const {undecided, unsimulatedFlags = [], unreadSettings = [], configChanges = [], halfWay, runCount} = answer;
+  if (answer.isUpToDate === true) return false;
   const gaps = [undecided, unsimulatedFlags, unreadSettings, untriedIn(answer)].flat();
   const lacksImage = configChanges.some(({image}) => image.unpublished !== undefined);
   return gaps.length > 0 || lacksImage || halfWay !== undefined || runCount === 0;
@@ -64,10 +67,28 @@ function hasGap(answer: UpgradeAnswer): boolean {
 function resultOf(answer: UpgradeAnswer, items: readonly GateItem[]): GateResult {
   const {safety, isUpToDate} = answer;
   if (items.some(({fails}) => fails)) return 'failed';
-  if (safety === 'undecided') return 'undecided';
+  const gaps = items.filter(({kind}) => kind === 'gap');
+  if (gaps.some(({isAccepted}) => !isAccepted)) return 'undecided';
+  if (safety === 'undecided') return gaps.length > 0 ? 'accepted' : 'undecided';
   if (safety === 'no-problem-found') return isUpToDate === true ? 'up-to-date' : 'passed';
   if (!items.some(({kind}) => kind === 'reason')) return 'failed';
   return hasGap(answer) ? 'undecided' : 'accepted';
+}
+
+const NOT_EXAMINED = 'not-examined';
+
+const gapOf = (text: string, accepted: readonly string[]): GateItem => ({
+  kind: 'gap',
+  name: NOT_EXAMINED,
+  text,
+  isAccepted: accepted.includes(NOT_EXAMINED),
+  fails: false,
+});
+
+/** For a cluster that has no answer. `reason`: a sentence without a period. */
+export function gateOfUnexamined(reason: string, accepted: readonly string[]): Gate {
+  const gap = gapOf(reason, accepted);
+  return {result: gap.isAccepted ? 'accepted' : 'undecided', items: [gap]};
 }
 
 export function gateOf(answer: UpgradeAnswer, {accepted, failsOnNotices, newerPatch}: GateOptions): Gate {
@@ -80,8 +101,11 @@ export function gateOf(answer: UpgradeAnswer, {accepted, failsOnNotices, newerPa
     name: `newer-patch-${newerPatch}`,
     text: `${newerPatch} is released, and this etcdsim does not know it`,
   };
+  // No route is left on which a hidden setting could do harm, so a team can vouch for it.
+  const unread = answer.isUpToDate === true ? (answer.unreadSettings ?? []) : [];
   const items = [
     ...itemsOf('reason', answer.safety.startsWith('not-safe') ? namedReasons(answer) : [], true),
+    ...unread.map(({what, ...place}) => gapOf(printable(`${placeOf(place)}: ${what}`), accepted)),
     ...itemsOf('notice', notices(answer), failsOnNotices),
     ...itemsOf('notice', newerPatch === undefined ? [] : [newer], true),
   ];

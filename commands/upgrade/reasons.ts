@@ -27,7 +27,7 @@ function shortened(problem: Problem): Problem {
 }
 
 /** What lies behind a problem that every cluster has, and that nothing avoids, was not tried. */
-function nameOf({cause, flags, condition, workaround}: Problem): string | undefined {
+export function nameOfProblem({cause, flags, condition, workaround}: Problem): string | undefined {
   if (condition === undefined && workaround === undefined) return undefined;
   if (flags !== undefined) {
     const names = [...flags.removed, ...flags.replaced].map((flag) => flag.replace(/^--|=.*/gs, ''));
@@ -59,7 +59,9 @@ export function reasonsOf(answer: UpgradeAnswer): Reason[] {
     ...(answer.restartProblems ?? []).map(({advice, ...problem}) =>
       reason({...problem, workaround: {advice: printable(advice)}}, -1),
     ),
-    ...answer.problems.map((problem) => reason({...shortened(problem), name: nameOf(problem)}, stageOf(problem))),
+    ...answer.problems.map((problem) =>
+      reason({...shortened(problem), name: nameOfProblem(problem)}, stageOf(problem)),
+    ),
     ...(lists === undefined
       ? []
       : [reason({...lists, name: 'outdated-member-lists', what: ''}, stageAt(lists.to) + 0.75)]),

@@ -8,18 +8,25 @@ import {
   problemsOfTalos,
   problemsOfUrls,
   problemsOfUses,
+  type RestartProblem,
   restartProblemsOf,
 } from '../../deployment/config/restart-problems.ts';
 import {mergeFacts} from '../../deployment/data/cluster-facts.ts';
 import {stagesFrom} from '../../deployment/steps/route.ts';
+import type {Upgrade} from '../../deployment/steps/upgrade.ts';
 import {minorOf} from '../../server-core/release/release.ts';
-import type {UpgradeAnswer} from './answer.ts';
+import {answerWithoutRuns, type UpgradeAnswer} from './answer.ts';
 
-/** The answer with the configurations. A lost protection makes it NOT SAFE IF, because no run can show that it is missed. What was not read, and an image that is not published, make it UNDECIDED at best. `unchanged`: those that still have the route before them. */
+/**
+ * The answer with the configurations. A lost protection makes it NOT SAFE IF, because no run can show that it is missed.
+ * What was not read, and an image that is not published, make it UNDECIDED at best.
+ * `unchanged`: those that still have the route before them. `running`: those before a change that gives `configs`.
+ */
 export function withConfigs(
   answer: UpgradeAnswer,
   configs: readonly MemberConfig[],
   unchanged = configs,
+  running = configs,
 ): UpgradeAnswer {
   if (configs.length === 0) return answer;
   const {upgrade, recommended, problems} = answer;
@@ -61,11 +68,27 @@ export function withConfigs(
     ...(quotaBytes > 0 ? {quotaBytes} : {}),
     cannotShow: configs.some(({release}) => release !== undefined) ? [] : ['release'],
   });
-  const unread = [...configs, ...configChanges.map(({image}) => image)]
+  const unread = [...new Set([...configs, ...running]), ...configChanges.map(({image}) => image)]
     .flatMap(({unread}) => unread)
     .filter(({flag = ''}) => !(flag in upgrade.flags));
   const isOpen = unread.length > 0 || configChanges.some(({image}) => image.unpublished !== undefined);
   const known = isOpen && answer.safety === 'no-problem-found' ? 'undecided' : answer.safety;
   const safety = configProblems.length + restartProblems.length === 0 ? known : isFatal ? 'not-safe' : 'not-safe-if';
   return {...answer, safety, facts, configs, configChanges, configProblems, restartProblems, unreadSettings: unread};
+}
+
+/** The answer with problems that the files show without a route. */
+export function withProblems(answer: UpgradeAnswer, problems: readonly RestartProblem[]): UpgradeAnswer {
+  const {restartProblems = []} = answer;
+  const added = problems.filter(({what}) => !restartProblems.some((one) => one.what === what));
+  if (added.length === 0) return answer;
+  const isFatal = answer.safety === 'not-safe' || added.some(({condition}) => condition === undefined);
+  return {...answer, safety: isFatal ? 'not-safe' : 'not-safe-if', restartProblems: [...added, ...restartProblems]};
+}
+
+/** What the files do not show can hide a flag that the release rejects. Hooks and values matter only on a route. */
+export function upToDateAnswer(upgrade: Upgrade, configs: readonly MemberConfig[]): UpgradeAnswer {
+  const answer = {...answerWithoutRuns(upgrade), isUpToDate: true} as const;
+  const unreadSettings = configs.flatMap(({unread}) => unread).filter(({key, flag}) => (key ?? flag) === undefined);
+  return unreadSettings.length === 0 ? {...answer, safety: 'no-problem-found'} : {...answer, unreadSettings};
 }

@@ -76,6 +76,10 @@ const PROTECTIONS: readonly (readonly [RegExp, string])[] = [
   [/^(cipher-suites|tls-m..-version|host-whitelist)/, 'a limit on connections'],
 ];
 
+/** The protection that a setting gives. Undefined: it gives none. */
+export const protectionOf = ({name, value}: ConfigSetting): string | undefined =>
+  isOn(value) ? PROTECTIONS.find(([pattern]) => pattern.test(`${name}=${value}`))?.[1] : undefined;
+
 const MODE = 'auto-compaction-mode';
 
 export function changedConfig(config: MemberConfig, change: WantedChange): ChangedConfig {
@@ -133,16 +137,15 @@ export function changedConfig(config: MemberConfig, change: WantedChange): Chang
   const used = outdated.filter((one) => isReferred(one, config) && formsFor(one).length === 0);
   const {changed, diffs, byHand, renamed, harmed} = rewritten(writer, image.name, name, used);
   const changes = remarks.map((remark): SettingChange => {
-    const {source, name, value} = remark.setting;
+    const {source, name} = remark.setting;
     const by = formsFor(remark.setting)
       .flatMap((form) => newSetting(source, to, form.name, form.text) ?? [])
       .map(settingText);
     const isLost =
       remark.effect !== 'rejected' &&
       name in old.flags &&
-      isOn(value) &&
       !formsFor(remark.setting).some((form) => next.flags[form.name]?.includes(form.text));
-    const loses = isLost ? PROTECTIONS.find(([pattern]) => pattern.test(`${name}=${value}`))?.[1] : undefined;
+    const loses = isLost ? protectionOf(remark.setting) : undefined;
     const newName = renamed.includes(remark.setting) ? {renamedTo: freeName(remark.setting)} : {};
     return {...remark, by, ...(loses === undefined ? {} : {loses}), ...newName};
   });

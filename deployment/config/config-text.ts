@@ -7,7 +7,7 @@ import {LIMITS} from '../../base/limits.ts';
 import type {ConfigFile} from './member-config.ts';
 
 export const FORMS =
-  'a static pod, a StatefulSet, a Compose file, a systemd unit, an environment file, or the configuration of etcd, k3s, RKE2, Talos or kubeadm. Otherwise, give the command line of a running member, which `ps -ww -o args= -C etcd` prints';
+  'a static pod, a StatefulSet, an EtcdCluster, a Compose file, a systemd unit, an environment file, or the configuration of etcd, k3s, RKE2, Talos or kubeadm. Otherwise, give the command line of a running member, which `ps -ww -o args= -C etcd` prints';
 
 const STANDARD_INPUT = '-';
 /** It can be read only once. */

@@ -1,7 +1,7 @@
 // deployment/config/diff.ts: the unified diff of a changed file, without its secrets.
 import {structuredPatch} from 'diff';
+import {lineAt, lineNumbersOf} from './lines.ts';
 import type {ConfigFile, MemberConfig, Span} from './member-config.ts';
-import {lineAt} from './member-config.ts';
 import {HIDDEN, maskedLine} from './secrets.ts';
 
 export interface FileDiff {
@@ -47,8 +47,9 @@ export function diffOf(
   }));
   const isOwn = (line: string, at: number): boolean =>
     !/\s#/.test(line) && own.some(({first, last}) => first <= at && at <= last);
+  const [oldNumbers, newNumbers] = [lineNumbersOf(text), lineNumbersOf(textOf(changed, path))];
   const shown = new Set(
-    text.split('\n').filter((line, i) => !masks.has(line) && (PLAIN.test(line) || isOwn(line, i + 1))),
+    text.split('\n').filter((line, i) => !masks.has(line) && (PLAIN.test(line) || isOwn(line, oldNumbers[i] ?? 0))),
   );
   const hunksWith = (context: number) =>
     structuredPatch(path, path, text, textOf(changed, path), undefined, undefined, {context}).hunks;
@@ -60,9 +61,10 @@ export function diffOf(
     hunksWith(0);
   const masked = (line: string): string => line.charAt(0) + (masks.get(line.slice(1)) ?? line.slice(1));
   // An empty range is named by the line before it.
-  const range = (start: number, count: number): string => `${count === 0 ? start - 1 : start},${count}`;
+  const range = (numbers: readonly number[], start: number, count: number): string =>
+    `${(numbers[start - 1] ?? start) - (count === 0 ? 1 : 0)},${count}`;
   const body = hunks.flatMap((hunk) => [
-    `@@ -${range(hunk.oldStart, hunk.oldLines)} +${range(hunk.newStart, hunk.newLines)} @@`,
+    `@@ -${range(oldNumbers, hunk.oldStart, hunk.oldLines)} +${range(newNumbers, hunk.newStart, hunk.newLines)} @@`,
     ...hunk.lines.map(
       (line, i) => masked(line) + (hasReturns && line[0] !== '\\' && hunk.lines[i + 1]?.[0] !== '\\' ? '\r' : ''),
     ),

@@ -3,12 +3,12 @@
 import {InputError} from '../../base/input-error.ts';
 import {argumentsAt} from './command.ts';
 import {FORMS} from './config-text.ts';
+import {lineAt} from './lines.ts';
 import type {ConfigFile, ConfigForm} from './member-config.ts';
-import {lineAt} from './member-config.ts';
 import {servicesIn} from './read-compose.ts';
-import {installerOf} from './read-installers.ts';
+import {isOfInstaller, isOfTalos} from './read-installers.ts';
 import {isOfEtcd, isOfK3s, readConfigFile} from './read-keys.ts';
-import {objectsIn, podSpecOf, runnerOf} from './read-kubernetes.ts';
+import {type KubernetesObject, objectsIn, podSpecOf, runnerOf} from './read-kubernetes.ts';
 import {isEtcdImage} from './read-process.ts';
 import {commandsOf} from './words.ts';
 import {treesOf} from './yaml-tree.ts';
@@ -57,12 +57,20 @@ function isRendered(file: ConfigFile): boolean {
   return /^# Source: /m.test(file.text) && objectsIn(file).length > 0;
 }
 
-function formOfYaml(file: ConfigFile): [ConfigForm, refusal?: string] {
+export const mayStartEtcd = (object: KubernetesObject): boolean =>
+  podSpecOf(object) !== undefined || isOfInstaller(object);
+
+/** Of an object that may start etcd. */
+export function formOfObject(object: KubernetesObject): ConfigForm {
+  if (isOfInstaller(object)) return object.kind === 'EtcdCluster' ? 'operator' : 'kubeadm';
+  return runnerOf(object) === undefined ? 'static-pod' : 'kubernetes';
+}
+
+export function formOfYaml(file: ConfigFile): [ConfigForm, refusal?: string] {
   const objects = objectsIn(file);
-  const withPods = objects.filter((object) => podSpecOf(object) !== undefined);
-  if (withPods.length > 0) return [withPods.every((one) => runnerOf(one) === undefined) ? 'static-pod' : 'kubernetes'];
-  const installer = installerOf(file);
-  if (installer !== undefined) return [installer];
+  const [form, ...others] = new Set(objects.filter(mayStartEtcd).map(formOfObject));
+  if (form !== undefined) return [others.length === 0 ? form : 'kubernetes'];
+  if (treesOf(file).some(isOfTalos)) return ['talos'];
   if (objects.length > 0) return ['kubernetes', whyNoPods([...new Set(objects.map(({kind}) => kind))])];
   const [tree] = treesOf(file);
   if (tree !== undefined && isOfK3s(tree)) return ['k3s'];

@@ -92,7 +92,7 @@ test.each([
   ['replicaCount: 3\nimage: {repository: etcd}\n', 'values of a Helm chart'],
   ['kind: StatefulSet\nmetadata:\n  name: {{ .Release.Name }}\n', 'line 3: is a template'],
   ['ETCD_NAME={{ etcd_member_name }}\n', 'line 1: is a template'],
-  ['kind: Service\n---\nkind: EtcdCluster\n', 'has Service, EtcdCluster, but no Pod'],
+  ['kind: Service\n---\nkind: Etcd\n', 'has Service, Etcd, but no Pod'],
   ['services:\n  web: {image: nginx}\n', 'no service in this file starts etcd'],
   ['services:\n  ui: {image: example.com/etcdkeeper}\n', 'no service in this file starts etcd'],
   [compose('extends: {file: base.yml, service: base}'), 'extends is not read'],

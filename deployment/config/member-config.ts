@@ -1,7 +1,10 @@
 // deployment/config/member-config.ts: the configuration of one member, whatever form its operator keeps it in.
 import type {ImageFacts} from '../binaries/image-facts.ts';
 
-/** `kubernetes`: objects other than a static pod. `k3s`: the config.yaml of k3s or RKE2. `kubeadm`: its ClusterConfiguration. `command-line`: also a script. */
+/**
+ * `kubernetes`: objects other than a static pod. `k3s`: the config.yaml of k3s or RKE2. `kubeadm`: its
+ * ClusterConfiguration, also within a KubeadmControlPlane. `operator`: an EtcdCluster. `command-line`: also a script.
+ */
 export type ConfigForm =
   | 'static-pod'
   | 'kubernetes'
@@ -9,6 +12,7 @@ export type ConfigForm =
   | 'k3s'
   | 'talos'
   | 'kubeadm'
+  | 'operator'
   | 'config-file'
   | 'environment'
   | 'systemd-unit'
@@ -59,6 +63,10 @@ export interface ConfigFile {
   readonly refusal?: string;
   /** The user has not given it: another file has named it, or contains it. */
   readonly isNamed?: true;
+  /** For an excerpt of files that were joined: the file that a comment `# File: NAME` before it names. */
+  readonly origin?: string | undefined;
+  /** For an excerpt: the object that it was made for, from 0. The items of a List cannot always be taken apart. */
+  readonly objectIndex?: number;
 }
 
 export type Place = Pick<ConfigSetting, 'path' | 'line'>;
@@ -72,6 +80,17 @@ export interface Unread extends Place {
   readonly flag?: string;
   /** If the user can declare it harmless: its name in the file. */
   readonly key?: string;
+}
+
+/** Something that looks like a cluster, and from which no member was read. */
+export interface Unexamined extends Place {
+  readonly origin: string | undefined;
+  /** As in `team-a/store`. Undefined: only its file names it. */
+  readonly name: string | undefined;
+  /** A sentence without a period. It begins with the place, and says what to do. */
+  readonly reason: string;
+  /** Its reader has rejected it, and `reason` is the message. */
+  readonly isRejected?: true;
 }
 
 /** A command that a file runs besides etcd. */
@@ -113,8 +132,14 @@ export interface Environment {
   readonly selectsV2?: boolean;
   /** Of Kubernetes. A static pod has none, because it uses the network of its machine. */
   readonly namespace?: string | undefined;
-  /** It describes all pods of a workload, and not one of them. */
-  readonly isTemplate?: boolean;
+  /** The object that describes several members at once, such as a StatefulSet, but not one of its pods. */
+  readonly template?: {readonly kind: string; readonly name: string} | undefined;
+  /** The name of its object, if that is a Pod. */
+  readonly pod?: string | undefined;
+  /** What an installer calls the cluster, if each member has a file of its own. */
+  readonly clusterName?: string | undefined;
+  /** The version of Kubernetes, if kubeadm chooses the release from it. */
+  readonly kubernetes?: string | undefined;
 }
 
 /** What starts a member, where the form of its file does not say it all. */
@@ -147,8 +172,6 @@ export interface ConfigImage {
 export interface MemberConfig extends ConfigFile {
   /** That file, and those that it names: environment files, etcd's configuration file. */
   readonly files: readonly ConfigFile[];
-  /** Which of the members in that file it is, from 0. */
-  readonly part: number;
   /** Which of the containers, services or commands in that file it is, from 0. */
   readonly entry: number;
   readonly runner: Runner | undefined;
@@ -203,29 +226,6 @@ export interface Surroundings {
   require(form: ConfigForm, path: string, namedAt: Place): ConfigFile;
   unread(one: Unread): void;
   runs(command: SideCommand): void;
-}
-
-/** A file has many settings, and each needs its line. Readers go back and forth between a few files. */
-let indexed: {readonly text: string; readonly starts: readonly number[]}[] = [];
-const INDEXED_MAX = 4;
-
-function lineStartsOf(text: string): readonly number[] {
-  const known = indexed.find((one) => one.text === text);
-  if (known !== undefined) return known.starts;
-  const starts = [0, ...[...text.matchAll(/\n/g)].map(({index}) => index + 1)];
-  indexed = [{text, starts}, ...indexed].slice(0, INDEXED_MAX);
-  return starts;
-}
-
-export function lineAt(text: string, offset: number): number {
-  const starts = lineStartsOf(text);
-  let [low, high] = [0, starts.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((starts[middle] as number) <= offset) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }
 
 /** `etcd.env: line 7`. */

@@ -32,7 +32,7 @@ export function composeReaders(file: ConfigFile): MemberReader[] {
   if (tree === undefined) throw new InputError(`${file.path}: is empty; give a Compose file`);
   // Other services can name files that are not here, and that nobody needs.
   const mayBeEtcd = ({value}: Pair): boolean =>
-    ['image', 'command', 'entrypoint'].some((key) => /etcd|^\$/.test(sourceOf(tree, tree.at(value, key))));
+    ['image', 'command', 'entrypoint'].some((key) => /etcd|^["']?\$/.test(tree.source(tree.at(value, key))));
   const services = servicesIn(tree).filter((one) => mayBeEtcd(one) && tree.at(one.value, 'extends') === undefined);
   const others = otherSourcesIn(tree);
   const [other] = others;
@@ -58,11 +58,6 @@ function interpolatedInOrder(variables: readonly Variable[], outer: readonly Var
   for (const one of variables)
     done.push(one.isLiteral === true ? one : {...one, text: expandedText(one.text, [...done, ...outer], 'compose')});
   return done;
-}
-
-function sourceOf(tree: Tree, node: Node | undefined): string {
-  const span = node && tree.word(node).span;
-  return tree.file.text.slice(span?.start ?? 0, span?.end ?? 0).replace(/^["']/, '');
 }
 
 class Service {

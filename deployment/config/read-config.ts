@@ -10,8 +10,10 @@ import {normalizeRelease} from '../../server-core/release/released.ts';
 import {flagsIn} from './command.ts';
 import {readConfigText} from './config-text.ts';
 import {dataDirOf, losesData} from './data-place.ts';
+import {documentsOf} from './documents.ts';
 import {fileOf} from './form-of.ts';
 import {imageOf} from './images.ts';
+import {labelOf, lookAlikesIn} from './look-alikes.ts';
 import type {
   ConfigChoices,
   ConfigFile,
@@ -20,33 +22,51 @@ import type {
   Contents,
   MemberConfig,
   TlsFiles,
+  Unexamined,
 } from './member-config.ts';
 import type {GivenFiles, MemberReader} from './named-files.ts';
 import {NamedFiles} from './named-files.ts';
 import {composeReaders} from './read-compose.ts';
 import {readEnvironmentFile} from './read-environment.ts';
-import {readKubeadm, readTalos} from './read-installers.ts';
+import {installerReader, isOfInstaller, readTalos} from './read-installers.ts';
 import {readConfigFile, readK3s} from './read-keys.ts';
-import {kubernetesReaders} from './read-kubernetes.ts';
+import {objectsIn, podReaders} from './read-kubernetes.ts';
 import {merged, readScript} from './read-process.ts';
 import {readUnit} from './read-unit.ts';
 import {configFileOf, countingSettings, isOn, isOwnSetting} from './rules.ts';
 import {probedPaths, unreadCommands} from './side-commands.ts';
 import {commandsOf} from './words.ts';
 
-/** One for each member. Files that name each other are one member's. `more`: texts that are not in a file. Throws InputError. */
-export function readConfigs(
+/** `more`: texts that are not in a file. Throws InputError. */
+export const filesAt = (paths: readonly string[], more: readonly ConfigFile[] = []): ConfigFile[] => [
+  ...[...new Set(paths)].map(readConfigText).map((read) => ({...read, ...fileOf(read.path, read.text)})),
+  ...more,
+];
+
+/** One for each member. Files that name each other are one member's. Throws InputError. */
+export const readConfigs = (
   paths: readonly string[],
   more: readonly ConfigFile[] = [],
   choices: ConfigChoices = {},
-): MemberConfig[] {
-  const files = [...new Set(paths)].map(readConfigText).map((read) => ({...read, ...fileOf(read.path, read.text)}));
-  return configsOf([...files, ...more], true, choices);
+): MemberConfig[] => configsOf(filesAt(paths, more), true, choices);
+
+export interface Survey {
+  readonly configs: MemberConfig[];
+  readonly unexamined: Unexamined[];
+  /** For each file that gives no member, and that no member names, the message that says what to give instead. */
+  readonly refusals: Refusal[];
+}
+
+interface Refusal {
+  readonly message: string;
+  readonly hasUnexamined: boolean;
+  /** The file is not empty, and no reader takes it. So it may have a cluster. */
+  readonly isUnknownForm: boolean;
 }
 
 /** A file can name only those of a later form. */
 // biome-ignore format: a list
-const ORDER: readonly ConfigForm[] = ['static-pod', 'kubernetes', 'compose', 'k3s', 'talos', 'kubeadm', 'systemd-unit', 'command-line', 'environment', 'config-file'];
+const ORDER: readonly ConfigForm[] = ['static-pod', 'kubernetes', 'compose', 'k3s', 'talos', 'kubeadm', 'operator', 'systemd-unit', 'command-line', 'environment', 'config-file'];
 
 /** The later ones win. systemd.unit(5). */
 const SYSTEMD_FOLDERS = ['/lib', '/usr/lib', '/run', '/etc'].map((root) => `${root}/systemd/system`);
@@ -61,30 +81,66 @@ const rankOf = (file: ConfigFile): number =>
     ? 2 * ORDER.indexOf(file.form) + Number(isAddition(file))
     : 2 * ORDER.length;
 
-/** `mayRead`: files that are named, and not among `files`, are read from the disk. */
+/** For a command about one cluster. `mayRead`: files that are named, and not among `files`, are read from the disk. Throws InputError. */
 export function configsOf(files: readonly ConfigFile[], mayRead = false, choices: ConfigChoices = {}): MemberConfig[] {
-  let free = files.toSorted((a, b) => rankOf(a) - rankOf(b));
-  const configs: MemberConfig[] = [];
-  for (let file = free.shift(); file !== undefined; file = free.shift()) {
-    if (file.isNamed === true) continue;
-    if (file.refusal !== undefined) throw new InputError(file.refusal);
-    const members = membersIn(file, {free, mayRead}, choices);
-    configs.push(...members);
-    free = free.filter(({path}) => !members.some((member) => member.files.some((one) => one.path === path)));
-  }
+  const {configs, unexamined, refusals} = surveyOf(files, mayRead, choices);
+  const message = unexamined.find(({isRejected}) => isRejected)?.reason ?? refusals[0]?.message;
+  if (message !== undefined) throw new InputError(message);
   return configs;
 }
 
-/** The same member in changed copies of its files. The others are not read, because one file can have hundreds. */
-export function readAgain(
-  {part, entry, choices}: MemberConfig,
-  [main, ...others]: readonly ConfigFile[],
-): MemberConfig {
+const isEmpty = ({text}: ConfigFile): boolean => text.split('\n').every((line) => /^(?:---)?\s*(?:#|$)/.test(line));
+
+/** The members in the files, and all else that looks like etcd. Throws InputError. */
+export function surveyOf(files: readonly ConfigFile[], mayRead: boolean, choices: ConfigChoices): Survey {
+  let free = files.toSorted((a, b) => rankOf(a) - rankOf(b));
+  const survey: Survey = {configs: [], unexamined: [], refusals: []};
+  const used = new Set<string>();
+  for (let file = free.shift(); file !== undefined; file = free.shift()) {
+    if (file.isNamed === true) continue;
+    const {configs, unexamined} = surveyOfFile(file, {free, mayRead}, choices);
+    survey.configs.push(...configs);
+    survey.unexamined.push(...unexamined);
+    if (configs.length === 0 && !used.has(file.path))
+      survey.refusals.push({
+        message: file.refusal ?? whyNoMember(file),
+        hasUnexamined: unexamined.length > 0,
+        isUnknownForm: file.refusal !== undefined && file.form !== 'kubernetes' && !isEmpty(file),
+      });
+    for (const {path} of configs.flatMap(({files}) => files)) used.add(path);
+    // A file from which a member takes a ConfigMap can have other clusters too.
+    free = free.filter(({path, form}) => form === 'kubernetes' || !used.has(path));
+  }
+  return survey;
+}
+
+function surveyOfFile(file: ConfigFile, given: GivenFiles, choices: ConfigChoices): Omit<Survey, 'refusals'> {
+  const [configs, unexamined]: [MemberConfig[], Unexamined[]] = [[], []];
+  for (const document of documentsOf(file)) {
+    const {object, origin, file: own} = document;
+    try {
+      const members = own === undefined ? [] : membersIn(own, given, choices);
+      configs.push(...members);
+      unexamined.push(...lookAlikesIn(document, members));
+    } catch (error) {
+      // One cluster that cannot be read must not hide the results of the others.
+      const isCluster = object !== undefined && (object.kind === 'StatefulSet' || isOfInstaller(object));
+      if (!(error instanceof InputError) || !isCluster || object.node === undefined) throw error;
+      const {path, line} = object.tree.word(object.node);
+      const name = labelOf(object.namespace, object.name);
+      unexamined.push({path, line, origin, name, reason: error.message, isRejected: true});
+    }
+  }
+  return {configs, unexamined};
+}
+
+/** The same member in changed copies of its files. */
+export function readAgain({entry, choices}: MemberConfig, [main, ...others]: readonly ConfigFile[]): MemberConfig {
   assert(main !== undefined, 'a member has a file');
   const given = {free: others.toSorted((a, b) => rankOf(a) - rankOf(b)), mayRead: false};
   const files = new NamedFiles(main, given);
   const contents = must(readersOf(main, given)[entry]?.(files), 'a changed configuration is one');
-  return memberOf(contents, files, {part, entry}, choices);
+  return memberOf(contents, files, {entry}, choices);
 }
 
 function membersIn(main: ConfigFile, given: GivenFiles, choices: ConfigChoices): MemberConfig[] {
@@ -92,18 +148,19 @@ function membersIn(main: ConfigFile, given: GivenFiles, choices: ConfigChoices):
   for (const [entry, read] of readersOf(main, given).entries()) {
     const files = new NamedFiles(main, given);
     const contents = read(files);
-    if (contents !== undefined) members.push(memberOf(contents, files, {part: members.length, entry}, choices));
+    if (contents !== undefined) members.push(memberOf(contents, files, {entry}, choices));
   }
-  if (members.length > 0) return members;
+  return members;
+}
+
+function whyNoMember({path, form}: ConfigFile): string {
   const part =
-    main.form === 'compose'
+    form === 'compose'
       ? 'service in this file'
-      : main.form === 'command-line'
+      : form === 'command-line'
         ? 'command in this file'
         : 'container of this pod';
-  throw new InputError(
-    `${main.path}: no ${part} starts etcd; give the file that does, or etcd's command line as \`ps\` prints it`,
-  );
+  return `${path}: no ${part} starts etcd; give the file that does, or etcd's command line as \`ps\` prints it`;
 }
 
 function readersOf(file: ConfigFile, given: GivenFiles): MemberReader[] {
@@ -114,15 +171,17 @@ function readersOf(file: ConfigFile, given: GivenFiles): MemberReader[] {
   switch (file.form) {
     case 'static-pod':
     case 'kubernetes':
-      return kubernetesReaders(file);
+    case 'kubeadm':
+    case 'operator':
+      return objectsIn(file)
+        .filter((_, at) => (file.objectIndex ?? at) === at)
+        .flatMap((object) => installerReader(object) ?? podReaders(object));
     case 'compose':
       return composeReaders(file);
     case 'k3s':
       return [(files) => readK3s(file, files.dropIns(/\.ya?ml$/, isOwn), files)];
     case 'talos':
       return [(files) => readTalos(file, files)];
-    case 'kubeadm':
-      return [(files) => readKubeadm(file, files)];
     case 'config-file':
       return [() => readConfigFile(file)];
     case 'systemd-unit': {
@@ -178,7 +237,7 @@ const BEFORE_AND_AFTER_DISTROLESS = ['3.5.6', '3.5.7'];
 function memberOf(
   contents: Contents,
   named: NamedFiles,
-  place: Pick<MemberConfig, 'part' | 'entry'>,
+  place: Pick<MemberConfig, 'entry'>,
   choices: ConfigChoices,
 ): MemberConfig {
   const {image, runner, around = named, onHost = (path: string) => path} = contents;

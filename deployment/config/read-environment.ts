@@ -1,8 +1,9 @@
 // deployment/config/read-environment.ts: reads environment files. systemd.exec(5).
 import {InputError} from '../../base/input-error.ts';
 import {flagsInVariables, variablesIn} from './command.ts';
+import {lineAt} from './lines.ts';
 import type {ConfigFile, Contents, Surroundings} from './member-config.ts';
-import {lineAt, placeOf} from './member-config.ts';
+import {placeOf} from './member-config.ts';
 import type {Variable} from './words.ts';
 import {assigned, unquoted} from './words.ts';
 

@@ -1,5 +1,6 @@
 // deployment/config/read-kubernetes.ts: reads objects of Kubernetes: a static pod, or a StatefulSet with the
 // ConfigMaps and Secrets that it names. Kubernetes: "Define Dependent Environment Variables".
+import {dirname} from 'node:path';
 import type {Node} from 'yaml';
 import {groupBy} from '../../base/group-by.ts';
 import {argumentsAt} from './command.ts';
@@ -21,36 +22,50 @@ export interface KubernetesObject {
   readonly node: Node | undefined;
   readonly kind: string;
   readonly name: string | undefined;
+  readonly namespace: string | undefined;
 }
 
 const INDEXES = new WeakMap<ConfigFile, ReadonlyMap<string, readonly KubernetesObject[]>>();
 
-const namespaceOf = ({tree, node}: KubernetesObject): string | undefined => tree.text(node, 'metadata', 'namespace');
-
-/** Each variable of each container can name an object. An object without a namespace gets the one that it is applied to. */
-function objectNamed(file: ConfigFile, key: string, namespace: string | undefined): KubernetesObject | undefined {
-  const index = INDEXES.get(file) ?? groupBy(objectsIn(file), ({kind, name}) => `${kind} ${name}`);
+/**
+ * Those that a pod in this namespace can mean. An object without a namespace gets the one that it is applied to.
+ * There is an index, because each variable of each container can name an object.
+ */
+export function objectsNamed(
+  file: ConfigFile,
+  wanted: Pick<KubernetesObject, 'kind' | 'name'>,
+  namespace: string | undefined,
+): readonly KubernetesObject[] {
+  const keyOf = ({kind, name}: typeof wanted): string => `${kind} ${name}`;
+  const index = INDEXES.get(file) ?? groupBy(objectsIn(file), keyOf);
   INDEXES.set(file, index);
-  const named = index.get(key) ?? [];
-  const fits = (one: KubernetesObject): boolean => namespace === undefined || namespaceOf(one) === undefined;
-  return named.findLast((one) => namespaceOf(one) === namespace) ?? named.findLast(fits);
+  const named = index.get(keyOf(wanted)) ?? [];
+  const own = named.filter((one) => one.namespace === namespace);
+  return own.length > 0 ? own : named.filter((one) => namespace === undefined || one.namespace === undefined);
 }
 
 /** A new pod gets a new one of these. */
 const OF_THE_POD = /^(?:emptyDir|ephemeral|csi|configMap|secret|projected|downwardAPI|gitRepo|image)$/;
 
-/** Those of all documents, and the items of lists. */
-export const objectsIn = (file: ConfigFile): KubernetesObject[] =>
-  treesOf(file).flatMap((tree) => {
-    const isList = tree.text(tree.root, 'kind')?.endsWith('List') === true;
-    return (isList ? tree.items(tree.root, 'items') : [tree.root]).flatMap((node) => {
-      const kind = tree.text(node, 'kind');
-      return kind === undefined ? [] : [{tree, node, kind, name: tree.text(node, 'metadata', 'name')}];
-    });
-  });
+const DOCUMENTS = new WeakMap<ConfigFile, readonly KubernetesObject[]>();
+
+/** All documents, and the items of lists. One that is no object of Kubernetes has the kind ''. */
+export function documentsIn(file: ConfigFile): readonly KubernetesObject[] {
+  const read = (tree: Tree, node: Node | undefined): KubernetesObject[] => {
+    const kind = tree.text(node, 'kind') ?? '';
+    if (kind.endsWith('List')) return tree.items(node, 'items').flatMap((item) => read(tree, item));
+    const [name, namespace] = ['name', 'namespace'].map((key) => tree.text(node, 'metadata', key));
+    return [{tree, node, kind, name, namespace}];
+  };
+  const all = DOCUMENTS.get(file) ?? treesOf(file).flatMap((tree) => read(tree, tree.root));
+  DOCUMENTS.set(file, all);
+  return all;
+}
+
+export const objectsIn = (file: ConfigFile): KubernetesObject[] => documentsIn(file).filter(({kind}) => kind !== '');
 
 /** Undefined: it has no pods that keep running. */
-export function podSpecOf({tree, node, kind}: KubernetesObject): Node | undefined {
+export function podSpecOf({tree, node, kind}: Pick<KubernetesObject, 'tree' | 'node' | 'kind'>): Node | undefined {
   if (kind === 'Pod') return tree.at(node, 'spec');
   const isWorkload = /^(?:StatefulSet|PetSet|Deployment|DaemonSet|ReplicaSet|ReplicationController)$/.test(kind);
   return isWorkload ? tree.at(node, 'spec', 'template', 'spec') : undefined;
@@ -58,8 +73,7 @@ export function podSpecOf({tree, node, kind}: KubernetesObject): Node | undefine
 
 /** Undefined: a static pod that can be kubeadm's. The commands for that would stop the etcd of Kubernetes itself. */
 export function runnerOf(object: KubernetesObject): Runner | undefined {
-  const {tree, node, kind, name} = object;
-  const namespace = namespaceOf(object);
+  const {tree, node, kind, name, namespace} = object;
   const [owner] = tree.items(node, 'metadata', 'ownerReferences');
   const [ownerKind, ownerName] = kind === 'Pod' ? [tree.text(owner, 'kind'), tree.text(owner, 'name')] : [kind, name];
   if (ownerKind === 'StatefulSet' && ownerName !== undefined) return {kind: 'stateful-set', name: ownerName, namespace};
@@ -71,12 +85,10 @@ export function runnerOf(object: KubernetesObject): Runner | undefined {
   return isStatic ? undefined : {kind: 'other', what: 'a Pod'};
 }
 
-export const kubernetesReaders = (file: ConfigFile): MemberReader[] =>
-  objectsIn(file).flatMap((object) =>
-    object.tree
-      .items(podSpecOf(object), 'containers')
-      .map((container) => (files) => new PodContainer(object, container, files).read()),
-  );
+export const podReaders = (object: KubernetesObject): MemberReader[] =>
+  object.tree
+    .items(podSpecOf(object), 'containers')
+    .map((container) => (files) => new PodContainer(object, container, files).read());
 
 class PodContainer {
   private readonly object: KubernetesObject;
@@ -134,8 +146,9 @@ class PodContainer {
       ...contents,
       ...(isExcerpt ? {} : mounts.contents),
       runner,
-      namespace: runner && namespaceOf(object),
-      isTemplate: object.kind !== 'Pod',
+      namespace: runner && object.namespace,
+      template: object.kind === 'Pod' ? undefined : {kind: object.kind, name: object.name ?? ''},
+      pod: object.kind === 'Pod' ? object.name : undefined,
       replicas: tree.text(object.node, 'spec', 'replicas'),
       onHost,
       workingDir: tree.text(container, 'workingDir'),
@@ -204,8 +217,11 @@ class PodContainer {
 
   /** The entries of a ConfigMap or a Secret; with `key`, only that one. Undefined: it is in none of the files. */
   private entriesOf(kind: 'ConfigMap' | 'Secret', name: string, key: string | undefined): Variable[] | undefined {
-    const [found] = [this.tree.file, ...this.files.given('kubernetes')].flatMap(
-      (one) => objectNamed(one, `${kind} ${name}`, namespaceOf(this.object)) ?? [],
+    const {file} = this.tree;
+    // Each site can have a folder with objects of the same names.
+    const isFar = ({path}: ConfigFile): number => Number(dirname(path) !== dirname(file.path));
+    const [found] = [file, ...this.files.given('kubernetes').toSorted((a, b) => isFar(a) - isFar(b))].flatMap((one) =>
+      objectsNamed(one, {kind, name}, this.object.namespace).slice(-1),
     );
     if (found === undefined) return undefined;
     const {tree, node} = found;

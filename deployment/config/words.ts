@@ -1,8 +1,9 @@
 // deployment/config/words.ts: the words of a command line or a script, with their places. Nothing is executed.
 import {split} from 'shlex';
 import {InputError} from '../../base/input-error.ts';
+import {lineAt} from './lines.ts';
 import type {ConfigFile, ConfigSetting, Place, Span} from './member-config.ts';
-import {lineAt, placeOf} from './member-config.ts';
+import {placeOf} from './member-config.ts';
 
 /** A word without its quotes. */
 export interface Word extends Pick<ConfigSetting, 'path' | 'line' | 'span'> {

@@ -4,8 +4,8 @@ import {isAlias, isMap, isNode, isScalar, isSeq, parseAllDocuments} from 'yaml';
 import {InputError} from '../../base/input-error.ts';
 import {requireMemoryFor} from '../../base/parse-memory.ts';
 import {oddSpaceAt} from '../../base/parse-yaml.ts';
+import {type LineRange, lineAt} from './lines.ts';
 import type {ConfigFile, Span} from './member-config.ts';
-import {lineAt} from './member-config.ts';
 import type {Word} from './words.ts';
 import {aliasesIn} from './yaml-aliases.ts';
 
@@ -19,11 +19,15 @@ export interface Pair {
 interface Parsed {
   readonly root: Node | undefined;
   readonly aliases: ReadonlyMap<Alias, Node>;
+  /** Within the text that was parsed. */
+  readonly range: LineRange;
 }
 
 export class Tree {
   readonly root: Node | undefined;
   readonly file: ConfigFile;
+  /** Of the document in the file. */
+  readonly range: LineRange;
   private readonly aliases: Parsed['aliases'];
   /** Where the text that was parsed begins in the file. */
   private readonly offset: number;
@@ -31,11 +35,16 @@ export class Tree {
   private readonly borrowed = new WeakSet<Node>();
   private readonly known = new Map<Node, ReadonlyMap<string, Pair>>();
 
-  constructor(file: ConfigFile, {root, aliases}: Parsed, offset: number) {
+  constructor(file: ConfigFile, {root, aliases, range: [start, end]}: Parsed, offset: number) {
     this.file = file;
     this.root = root;
     this.aliases = aliases;
     this.offset = offset;
+    this.range = [offset + start, offset + end];
+  }
+
+  get hasAliases(): boolean {
+    return this.aliases.size > 0;
   }
 
   resolved(node: unknown): Node | undefined {
@@ -86,7 +95,20 @@ export class Tree {
     return copy;
   }
 
-  /** The same, but a single value is a list of one. */
+  /** The pairs of all objects at and below the node. `enters`: is the value of that key searched? */
+  pairsBelow(node: Node | undefined, enters: (key: string) => boolean = () => true): Pair[] {
+    const below = (one: Node | undefined): Pair[] => this.pairsBelow(one, enters);
+    if (isSeq(node)) return this.items(node).flatMap(below);
+    return this.pairs(node).flatMap((pair) => (enters(pair.key) ? [pair, ...below(pair.value)] : []));
+  }
+
+  /** The node as the file has it. */
+  source(node: Node | undefined): string {
+    const span = node && this.word(node).span;
+    return this.file.text.slice(span?.start ?? 0, span?.end ?? 0);
+  }
+
+  /** The same as items(), but a single value is a list of one. */
   oneOrMore(node: Node | undefined, ...keys: readonly string[]): Node[] {
     const found = this.at(node, ...keys);
     return isScalar(found) && found.value !== null ? [found] : this.items(found);
@@ -132,7 +154,7 @@ function parsed(text: string, version: Version, refuse: (offset: number, reason:
   const known = PARSED[version].get(text);
   if (known !== undefined) return known;
   const documents = parseAllDocuments(text, {version, uniqueKeys: false, prettyErrors: false});
-  const all = documents.map(({errors: [error], contents}) => {
+  const all = documents.map(({errors: [error], contents, range: [start, , end]}) => {
     // The library's message can quote the text.
     if (error !== undefined)
       throw refuse(
@@ -145,7 +167,8 @@ function parsed(text: string, version: Version, refuse: (offset: number, reason:
         second.range?.[0] ?? 0,
         `a second "${second.source}" in one document. Put a line --- between two manifests, or give each file its own --config`,
       );
-    return {root: contents ?? undefined, aliases: aliasesIn(contents, refuse)};
+    const range = documents.length === 1 ? ([0, text.length] as const) : ([start, end] as const);
+    return {root: contents ?? undefined, aliases: aliasesIn(contents, refuse), range};
   });
   PARSED[version].set(text, all);
   return all;

@@ -71,7 +71,8 @@ function mayHaveOthers(configs: readonly MemberConfig[], flags: UserFlags): bool
   if (configs.some(({runner, unread}) => runner?.kind === 'compose' && unread.some(({key, flag}) => !key && !flag)))
     return true;
   if (others.length > 0 || (only?.replicas ?? 1) > 1) return false;
-  if (only?.runner?.kind === 'stateful-set' && only.replicas !== undefined) return false;
+  const hasOwnSize = only?.runner?.kind === 'stateful-set' || only?.form === 'operator' || only?.form === 'kubeadm';
+  if (hasOwnSize && only.replicas !== undefined) return false;
   const {kind} = siteOf({upgrade: {flags}, configs}).manager;
   const findsPeers = (config: MemberConfig): boolean =>
     namesIn(settingOf(config, 'initial-cluster')) === undefined ||

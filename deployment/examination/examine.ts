@@ -3,6 +3,7 @@
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import {newestOf} from '../../server-core/release/released.ts';
+import {joinedFlags} from '../config/on-route.ts';
 import {countingSettings} from '../config/rules.ts';
 import {type ClusterFacts, mergeFacts} from '../data/cluster-facts.ts';
 import {clusterSize} from '../data/cluster-size.ts';
@@ -65,9 +66,11 @@ function withLiveFacts(stored: ClusterFacts | undefined, live: ClusterFacts | un
 }
 
 function settingStates(facts: ClusterFacts, {configs = [], flags: own, sizes}: ExaminationGiven): ClusterState[] {
-  const settings = configs.toReversed().flatMap((config) => countingSettings(config.settings));
-  const known = settings.filter(({isUnknown}) => isUnknown !== true);
-  const flags = {...Object.fromEntries(known.map(({name, value}) => [name, value])), ...own};
+  const ofMembers = configs.map(({settings}): UserFlags => {
+    const known = countingSettings(settings).filter(({isUnknown}) => isUnknown !== true);
+    return Object.fromEntries(known.map(({name, value}) => [name, value]));
+  });
+  const flags = {...joinedFlags(ofMembers), ...own};
   const showsQuota = configs.length > 0 && configs.every(({unread}) => unread.length === 0);
   return [
     ...forcedStates(configs, flags, () => clusterSize({facts, chosen: sizes, configs, flags})?.counts),

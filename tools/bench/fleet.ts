@@ -1,4 +1,4 @@
-// tools/bench/fleet.ts: `upgrade` for a hundred clusters of five kinds, against those five, and a second call.
+// tools/bench/fleet.ts: `upgrade` for a hundred clusters of five kinds, against those five, and calls that need only the cache.
 import {spawnSync} from 'node:child_process';
 import {mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
@@ -35,6 +35,7 @@ export function fleetBenches(isQuick: boolean): Figure[] {
     const few = secondsFor(KINDS.length, join(folder, 'few'), isQuick);
     const all = secondsFor(FLEET_SIZE, join(folder, 'all'), isQuick);
     const again = secondsFor(FLEET_SIZE, join(folder, 'all'), isQuick);
+    const [small, large] = [30, 300].map((count) => secondsFor(count, join(folder, 'all'), isQuick));
     return [
       {name: 'five clusters', value: few, unit: 'CPU s', better: 'lower'},
       {
@@ -45,6 +46,13 @@ export function fleetBenches(isQuick: boolean): Figure[] {
         better: 'lower',
       },
       {name: 'the 100 again', value: again, unit: 'CPU s', goal: 10, better: 'lower'},
+      {
+        name: '300 cached clusters, against 30',
+        value: must(large, 'a time') / must(small, 'a time'),
+        unit: 'times',
+        goal: 12,
+        better: 'lower',
+      },
     ];
   } finally {
     rmSync(folder, {recursive: true, force: true});

@@ -23,6 +23,7 @@ const FORMS: Readonly<Record<MemberConfig['form'], string>> = {
   k3s: 'the configuration of k3s or RKE2, of which only etcd-arg reaches etcd',
   talos: 'the configuration of Talos, which adds flags and certificates of its own',
   kubeadm: "kubeadm's ClusterConfiguration; the static pod also shows the flags and certificates that kubeadm adds",
+  operator: 'a resource of an operator, which adds flags and certificates of its own',
   'config-file': "etcd's configuration file",
   environment: 'an environment file',
   'systemd-unit': 'a systemd unit',
@@ -154,7 +155,7 @@ function differences(configs: readonly MemberConfig[], release: string): string[
   );
   return names.length === 0
     ? []
-    : [`The members differ in ${listed(names)}. All simulated members have the first value that was given.`];
+    : [`The members differ in ${listed(names)}. The upgrade was judged with the values of each member.`];
 }
 
 export function configurationSection(answer: UpgradeAnswer): AnswerSection {

@@ -61,6 +61,8 @@ export interface AnswerDocument {
 export interface Circumstances {
   /** The user did not give the present release. */
   readonly isReleaseAssumed?: boolean;
+  /** The user has said which releases the cluster ran earlier, or that it ran none. */
+  readonly isPastGiven?: boolean;
   /** The kinds of clusters that the options have named. */
   readonly chosen?: Allowed;
   /** The releases that were added to the route, because etcd cannot skip a minor. */

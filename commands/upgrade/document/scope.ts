@@ -1,6 +1,7 @@
 // commands/upgrade/document/scope.ts: the limits of an answer: what was tried, what was assumed, and what was not tried.
 import {printable} from '../../../base/printable.ts';
 import {dataDirInside} from '../../../deployment/config/data-place.ts';
+import {preventsRuns} from '../../../deployment/config/own-release.ts';
 import {isOnlySnapshot} from '../../../deployment/data/cluster-facts.ts';
 import {isGivenToBinaries} from '../../../deployment/on-binaries/member-settings.ts';
 import {COPY_BEFORE_RESTORE} from '../../../deployment/plan/recover-first.ts';
@@ -19,7 +20,7 @@ import {paragraph} from './document.ts';
 
 export function scopeSection(
   answer: UpgradeAnswer,
-  {isReleaseAssumed, hasPlan = false, notes = []}: Circumstances,
+  {isReleaseAssumed, isPastGiven = false, hasPlan = false, notes = []}: Circumstances,
 ): AnswerSection {
   const {upgrade} = answer;
   if (answer.runCount === 0 && (answer.states?.length ?? 0) > 0) {
@@ -29,11 +30,16 @@ export function scopeSection(
         : 'The way back was not simulated.';
     return {name: 'scope', blocks: [...notes, untried].map((text) => paragraph(text))};
   }
+  if (answer.runCount === 0 && answer.restartProblems?.some(preventsRuns) === true)
+    return {
+      name: 'scope',
+      blocks: [...notes, 'No route was simulated. Ask again after that repair.'].map((text) => paragraph(text)),
+    };
   const hasData = upgrade.data !== undefined;
   // A snapshot has no log, so clusters without the user's data stand for it, too.
   const isSnapshot = hasData && upgrade.by !== 'restoring' && answer.facts?.cannotShow.includes('log') === true;
   const assumed = [
-    ...(hasData && !isSnapshot ? [] : [originText(answer)]),
+    ...(hasData && !isSnapshot ? [] : [originText(answer, isPastGiven)]),
     ...(isReleaseAssumed === true ? [`your members run ${upgrade.now}. If they do not, add --from.`] : []),
   ];
   const blocks = [
@@ -52,8 +58,9 @@ export function scopeSection(
   return {name: 'scope', blocks};
 }
 
-function originText({upgrade: {route, earlier = []}, recommended}: UpgradeAnswer): string {
+function originText({upgrade: {route, earlier = []}, recommended}: UpgradeAnswer, isPastGiven: boolean): string {
   const created = `the cluster was created on ${route[0]?.release}`;
+  if (isPastGiven && earlier.length === 0) return `${created}, as --was says.`;
   // The search in earlier releases begins only when there is a route.
   if (earlier.length === 0 || recommended === undefined)
     return `${created}. Was it older? Add --was with its earlier releases.`;

@@ -32,7 +32,7 @@ export function verdictOf(
   {hasPlan = false, chosen = {}, addedStops = [], gate}: Circumstances,
 ): Verdict {
   const ofGate = gate === undefined ? [] : gateItems(gate);
-  if (answer.isUpToDate === true) return upToDate(answer, ofGate);
+  if (answer.isUpToDate === true && answer.safety === 'no-problem-found') return upToDate(answer, ofGate);
   const {safety, upgrade, states = []} = answer;
   const isHalfWay = states.some(({kind}) => kind === 'half-way');
   const need = isHalfWay || states.some(({severity}) => severity === 'unfit') ? undefined : downgradeNeed(upgrade);

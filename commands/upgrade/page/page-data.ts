@@ -48,10 +48,11 @@ export function upgradePage(
   return {
     path: `${stages[0]?.release} → ${stages.at(-1)?.release}`,
     ...VERDICTS[safety],
-    ...(answer.isUpToDate === true && {path: `${upgrade.now}`, verdict: 'up to date'}),
+    ...(stages.length === 1 && {path: `${upgrade.now}`}),
+    ...(answer.isUpToDate === true && safety === 'no-problem-found' && {verdict: 'up to date'}),
     condition: verdict.condition === undefined ? '' : ` ${verdict.condition}`,
     summary: [{kind: 'paragraph', text: verdict.summary}, ...verdict.blocks.map(pageBlock)],
-    routes: answer.isUpToDate === true ? [] : routesOf(answer),
+    routes: stages.length === 1 ? [] : routesOf(answer),
     sections: shown,
     steps,
     scope: sections.flatMap(({name, blocks}) => (name === 'scope' ? blocks.map(pageBlock) : [])),
@@ -59,7 +60,7 @@ export function upgradePage(
   };
 }
 
-function pageBlock(block: Block): PageBlock {
+export function pageBlock(block: Block): PageBlock {
   switch (block.kind) {
     case 'text':
       return {...block, kind: 'paragraph'};

@@ -113,6 +113,11 @@ export const OTHER_COMMANDS: Readonly<Record<string, Readonly<Record<string, Tre
       'FAILED  2 clusters: 1 failed, 1 up to date',
       EXIT_VIOLATION,
     ),
+    'etcdsim upgrade --config changed.yaml': executed(
+      after(`${RENDER}; sed s/v3.5.16/v3.7.5/ rendered.yaml >changed.yaml`),
+      'FAILED  2 clusters: 1 failed, 1 on the same release',
+      EXIT_VIOLATION,
+    ),
     'etcdsim upgrade': executed(after(RENDER), 'PASSED  2 clusters: 1 accepted, 1 up to date'),
   },
   'docs/stress.md': {

@@ -1,0 +1,159 @@
+// cli/upgrade/fleet-inputs.ts: the releases and options of one cluster of a fleet, or why it cannot be examined.
+// Guarantee: no option overrules the release that a cluster's files name.
+import {InputError} from '../../base/input-error.ts';
+import {printable} from '../../base/printable.ts';
+import {changedSettings, moveOf} from '../../commands/upgrade/change.ts';
+import type {ConfiguredCluster} from '../../deployment/config/clusters.ts';
+import {type MemberConfig, placeOf} from '../../deployment/config/member-config.ts';
+import {requireMember} from '../../deployment/config/on-route.ts';
+import type {Predecessor} from '../../deployment/config/pairs.ts';
+import {distinctReleases} from '../../deployment/examination/member-releases.ts';
+import {listed} from '../../reports/format.ts';
+import {shellWord} from '../../reports/reproduce.ts';
+import {normalizeRelease} from '../../server-core/release/released.ts';
+import type {UpgradeGiven} from './upgrade-answer.ts';
+import type {Facts} from './upgrade-facts.ts';
+import {anyReleaseNamed, releaseOfKubeadm} from './upgrade-releases.ts';
+
+export interface FleetInputs {
+  readonly given: UpgradeGiven;
+  readonly configs: readonly MemberConfig[];
+  readonly before: readonly MemberConfig[] | undefined;
+  /** Sentences for its answer. */
+  readonly notes: readonly string[];
+}
+
+/** The message is the reason, as a sentence without a period. */
+export class NotExamined extends Error {}
+
+/** A tag can also be the version of the user's own image. */
+function isOfEtcd(release: string | undefined): boolean {
+  try {
+    return release !== undefined && anyReleaseNamed(release, '', 'v2-and-v3') !== '';
+  } catch (error) {
+    if (error instanceof InputError) return false;
+    throw error;
+  }
+}
+
+const shownBy = (configs: readonly MemberConfig[]): MemberConfig[] =>
+  configs.map((config) => (isOfEtcd(config.release) ? config : {...config, release: undefined}));
+
+/** A file without an image, such as a line of `ps`, can show a member whose release another file names. */
+const gapsIn = (configs: readonly MemberConfig[]): readonly MemberConfig[] =>
+  configs.some(({release}) => release !== undefined)
+    ? configs.filter(({release, image}) => release === undefined && image !== undefined)
+    : configs;
+
+const withRelease = (configs: readonly MemberConfig[], release: string | undefined): MemberConfig[] => {
+  const gaps = gapsIn(configs);
+  return configs.map((config) => (gaps.includes(config) ? {...config, release} : config));
+};
+
+class Inputs {
+  readonly notes: string[] = [];
+  private readonly name: string;
+  private readonly general: UpgradeGiven;
+  private readonly own: Facts;
+
+  constructor(name: string, general: UpgradeGiven, own: Facts) {
+    this.name = name;
+    this.general = general;
+    this.own = own;
+  }
+
+  /** The files of the running cluster, each with its release. */
+  running(files: readonly MemberConfig[]): MemberConfig[] {
+    const {name, general, own} = this;
+    const configs = shownBy(files);
+    const [gap] = gapsIn(configs);
+    if (gap === undefined) {
+      const releases = distinctReleases(configs);
+      if (own.from !== undefined && !releases.includes(normalizeRelease(own.from)))
+        console.error(
+          printable(`warning: --from ${name}:${own.from} is not used, because its files name ${listed(releases)}`),
+        );
+      return configs;
+    }
+    const ofKubeadm = own.from === undefined ? releaseOfKubeadm(configs) : undefined;
+    const release = own.from ?? ofKubeadm?.release ?? general.from;
+    if (release === undefined)
+      throw new NotExamined(
+        `${placeOfRelease(gap)}: the files do not show which release of etcd it runs; add --from ${shellWord(`${name}:RELEASE`, false)}`,
+      );
+    this.notes.push(ofKubeadm?.note ?? `The files do not show the release, so --from gave it: ${release}.`);
+    return withRelease(configs, normalizeRelease(release));
+  }
+
+  /** The files after a change. --from says what runs now, so it holds only for an image that the change leaves alone. */
+  changed(
+    files: readonly MemberConfig[],
+    old: readonly MemberConfig[],
+    oldFiles: readonly MemberConfig[],
+  ): MemberConfig[] {
+    const configs = shownBy(files);
+    const gaps = gapsIn(configs);
+    const [gap] = gaps;
+    if (gap === undefined) return configs;
+    const sourceOf = ({image, release, environment}: MemberConfig): string =>
+      `${image?.name} ${release} ${environment.kubernetes}`;
+    const sources = files.filter((_, at) => gaps.includes(configs[at] as MemberConfig)).map(sourceOf);
+    const olds = sources.map((source) => old[oldFiles.findIndex((one) => sourceOf(one) === source)]);
+    if (olds.every((one) => one !== undefined)) return withRelease(configs, olds[0]?.release);
+    const ofKubeadm = releaseOfKubeadm(configs);
+    if (ofKubeadm === undefined)
+      throw new NotExamined(
+        `${placeOfRelease(gap)}: the change selects another etcd, and the files do not show its release; put the release into the tag, also beside a digest`,
+      );
+    this.notes.push(ofKubeadm.note);
+    return withRelease(configs, ofKubeadm.release);
+  }
+}
+
+const placeOfRelease = ({image, path, origin}: MemberConfig): string =>
+  image === undefined ? (origin ?? path) : placeOf(image);
+
+function filesBefore(predecessor: Predecessor | undefined): readonly MemberConfig[] | undefined {
+  if (predecessor === undefined || predecessor === 'new') return undefined;
+  if (predecessor === 'ambiguous')
+    throw new NotExamined(
+      'several clusters of --before have this name, and the files do not show which of them this one was; put a line `# File: NAME` before each manifest',
+    );
+  if (predecessor.unexamined !== undefined)
+    throw new NotExamined(`before the change, ${predecessor.unexamined.reason}`);
+  return predecessor.configs;
+}
+
+function requireMembers(configs: readonly MemberConfig[]): void {
+  try {
+    for (const config of configs) if (config.release !== undefined) requireMember(config, config.release);
+  } catch (error) {
+    throw error instanceof InputError ? new NotExamined(error.message) : error;
+  }
+}
+
+/** `predecessor`: undefined without --before. Throws NotExamined. */
+export function fleetInputsOf(
+  {name, configs: files, unexamined}: ConfiguredCluster,
+  predecessor: Predecessor | undefined,
+  general: UpgradeGiven,
+  own: Facts,
+): FleetInputs {
+  if (unexamined !== undefined) throw new NotExamined(unexamined.reason);
+  const inputs = new Inputs(name, general, own);
+  const oldFiles = filesBefore(predecessor);
+  const before = oldFiles && inputs.running(oldFiles);
+  const configs = before && oldFiles ? inputs.changed(files, before, oldFiles) : inputs.running(files);
+  requireMembers([...(before ?? []), ...configs]);
+  const settings = before === undefined ? [] : changedSettings({before, after: configs});
+  const move = before && moveOf({before, after: configs});
+  const notes = [
+    ...inputs.notes,
+    ...(predecessor === 'new' ? ['The change adds this cluster.'] : []),
+    ...(settings.length === 0 ? [] : [`The change adds, removes or alters ${listed(settings)}.`]),
+    ...(settings.length === 0 || move !== undefined ? [] : ['The restart for that change was not simulated.']),
+  ];
+  const [oldest = ''] = distinctReleases(configs);
+  const {from = oldest, to = general.to ?? distinctReleases(configs).at(-1) ?? ''} = move ?? {};
+  return {given: {...general, ...own, from, to}, configs, before, notes: notes.map(printable)};
+}

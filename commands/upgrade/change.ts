@@ -1,0 +1,136 @@
+// commands/upgrade/change.ts: a change of a cluster's files, as in a pull request: its route, and what is wrong with it.
+// The old files say what the cluster runs, and the new ones what its members restart with. Nothing is done in between.
+import {InputError} from '../../base/input-error.ts';
+import {dataDirInside} from '../../deployment/config/data-place.ts';
+import type {MemberConfig} from '../../deployment/config/member-config.ts';
+import {joinedFlags} from '../../deployment/config/on-route.ts';
+import {type RestartProblem, restartProblemsOf} from '../../deployment/config/restart-problems.ts';
+import {isOwnSetting, readingOf} from '../../deployment/config/rules.ts';
+import {distinctReleases} from '../../deployment/examination/member-releases.ts';
+import type {UserFlags} from '../../deployment/steps/flags.ts';
+import {pathThrough} from '../../deployment/steps/route.ts';
+import {listed} from '../../reports/format.ts';
+import {hasFlagNamed} from '../../server-core/release/flags.ts';
+import {compareReleases, minorOf, releaseOf} from '../../server-core/release/release.ts';
+import {downgradeNeed} from './document/problems.ts';
+
+/** The files of the members, each with its release. */
+export interface Change {
+  readonly before: readonly MemberConfig[];
+  readonly after: readonly MemberConfig[];
+}
+
+export interface Move {
+  readonly from: string;
+  readonly to: string;
+}
+
+/** A change that reaches only some members is judged as the whole move that it is a part of. Undefined: all have one release. */
+export function moveOf({before, after}: Change): Move | undefined {
+  const all = distinctReleases([...before, ...after]);
+  const [oldest, newest] = [all[0], all.at(-1)];
+  if (oldest === undefined || newest === undefined || oldest === newest) return undefined;
+  const share = (configs: readonly MemberConfig[]): number => {
+    const ranks = configs.flatMap(({release}) => (release === undefined ? [] : all.indexOf(release)));
+    return ranks.reduce((sum, rank) => sum + rank, 0) / ranks.length;
+  };
+  return share(after) < share(before) ? {from: newest, to: oldest} : {from: oldest, to: newest};
+}
+
+const withRelease = (configs: readonly MemberConfig[], wanted: string): MemberConfig[] =>
+  configs.filter(({release = wanted}) => release === wanted);
+
+/** The members that start the move. A setting that their release rejects has never had an effect. */
+export function membersBefore({before}: Change, {from}: Move): MemberConfig[] {
+  return before.map((config) => {
+    const rejected = readingOf(config.settings, from).remarks.filter(({effect}) => effect === 'rejected');
+    const settings = config.settings.filter((one) => !rejected.some(({setting}) => setting === one));
+    return {...config, settings, release: from};
+  });
+}
+
+/** The new files with the old image, so that they are judged on the way to their own image. */
+export function filesOnMove({before, after}: Change, {from, to}: Move): MemberConfig[] {
+  const old = (withRelease(before, from)[0] ?? before[0])?.image?.name;
+  return withRelease(after, to).map((config) => {
+    const {image, choices} = config;
+    if (image === undefined || old === undefined) return config;
+    return {...config, image: {...image, name: old}, choices: {...choices, targetImage: image.name}};
+  });
+}
+
+const flagsOn = (configs: readonly MemberConfig[], release: string): UserFlags =>
+  joinedFlags(configs.map(({settings}) => readingOf(settings, release).flags));
+
+/** The flags of each member that the change gives the new release. */
+export const flagsAfter = ({after}: Change, {to}: Move): UserFlags[] =>
+  withRelease(after, to).map((config) => flagsOn([config], to));
+
+/** The flags of a run that begins with `old`, and whose members restart with `next`. */
+export function flagsOnMove(old: UserFlags, next: UserFlags, {from, to}: Move): UserFlags {
+  // A workaround can choose another patch of the new minor release.
+  const [before, after] = minorOf(from) === minorOf(to) ? [from, to] : [minorOf(from), minorOf(to)];
+  const isRemoved = (name: string): boolean => !(name in next) && !isOwnSetting(name) && hasFlagNamed(to, name);
+  const kept = Object.entries(old).filter(([name]) => !name.includes(':'));
+  const added = Object.entries(next).filter(([name, value]) => old[name] !== value && !isOwnSetting(name));
+  return Object.fromEntries([
+    ...kept.map(([name, value]) => [isRemoved(name) ? `${before}:${name}` : name, value]),
+    ...added.map(([name, value]) => [`${after}:${name}`, value]),
+  ]);
+}
+
+function problemsOfRoute({from, to}: Move): RestartProblem[] {
+  const impossible = (what: string, advice: string): RestartProblem[] => [
+    {condition: undefined, what, advice: `${advice}: ${what}`, needsOtherFile: true},
+  ];
+  const isDown = compareReleases(releaseOf(to), releaseOf(from)) < 0;
+  try {
+    const path = pathThrough([from, to].map((release) => ({release, option: '--before'})));
+    if (path.length > 2)
+      return impossible(
+        `etcd supports only one minor release at a time, but the change goes from ${from} to ${to}`,
+        `Change to ${path[1]} first`,
+      );
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    return impossible(error.message, isDown ? 'Keep the release' : 'Go one minor release at a time');
+  }
+  const need = downgradeNeed({route: [{release: from}, {release: to}], now: from, by: 'in-place', flags: {}});
+  if (need === undefined) return [];
+  const what = `members of ${to} do not start in a cluster of ${minorOf(from)}`;
+  const advice = `Prepare the downgrade first, because ${what}`;
+  return [{name: `downgrade-to-${minorOf(to)}`, condition: 'you only apply the change', what, advice}];
+}
+
+function problemsOfDataDirs({before, after}: Change): RestartProblem[] {
+  const dirsOf = (configs: readonly MemberConfig[]): string[] => [
+    ...new Set(configs.flatMap((config) => config.dataDir ?? dataDirInside(config, config.release ?? '') ?? [])),
+  ];
+  const [olds, news] = [dirsOf(before), dirsOf(after)];
+  const [left, added] = [olds.filter((dir) => !news.includes(dir)), news.filter((dir) => !olds.includes(dir))];
+  if (left.length === 0 || added.length === 0) return [];
+  const what = `the data directory changes from ${listed(left)} to ${listed(added)}`;
+  const advice = `Keep the data directory, or a member starts without its data: ${what}`;
+  return [{name: 'data-dir-changes', condition: 'the data does not move with the path', what, advice}];
+}
+
+const settingsOf = (configs: readonly MemberConfig[]): Set<string> =>
+  new Set(configs.flatMap(({settings}) => settings.map(({written, value}) => `${written}=${value}`)));
+
+/** The settings that the change adds, removes, or gives another value, as they are written. */
+export function changedSettings({before, after}: Change): string[] {
+  const [olds, news] = [settingsOf(before), settingsOf(after)];
+  const changed = [...olds, ...news].filter((one) => olds.has(one) !== news.has(one));
+  return [...new Set(changed.map((one) => one.replace(/=.*/s, '')))];
+}
+
+/** What needs no simulation. */
+export function problemsOfChange(change: Change): RestartProblem[] {
+  const move = moveOf(change);
+  const restarts = move !== undefined || changedSettings(change).length > 0;
+  return [
+    ...(move === undefined ? [] : problemsOfRoute(move)),
+    ...problemsOfDataDirs(change),
+    ...(restarts ? restartProblemsOf(change.before) : []),
+  ];
+}

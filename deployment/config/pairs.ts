@@ -1,0 +1,58 @@
+// deployment/config/pairs.ts: finds each cluster of a change among the clusters before that change.
+// Guarantee: a cluster counts as new only if no cluster from before is left that it could be.
+import {basename} from 'node:path';
+import {groupBy} from '../../base/group-by.ts';
+import {type ConfiguredCluster, tiesOf} from './clusters.ts';
+
+/** `ambiguous`: several clusters have its name, and the files do not show which of them it was. */
+export type Predecessor = ConfiguredCluster | 'new' | 'ambiguous';
+
+export interface Pairs {
+  readonly predecessors: ReadonlyMap<ConfiguredCluster, Predecessor>;
+  readonly removed: readonly ConfiguredCluster[];
+}
+
+const contentsOf = ({configs}: ConfiguredCluster): string =>
+  JSON.stringify(
+    configs.map(({image, release, settings}) => [image?.name, release, settings.map(({name, value}) => [name, value])]),
+  );
+
+/** What tells clusters with the same name apart, the most reliable first. The old files can be in another folder. */
+const MARKS: readonly ((cluster: ConfiguredCluster) => string)[] = [
+  ({origin}) => origin,
+  ({configs}) => [...new Set(configs.flatMap(tiesOf))].sort().join(),
+  ({origin}) => basename(origin),
+];
+
+/** Of clusters with the same label. */
+function pairsAmong(after: readonly ConfiguredCluster[], before: readonly ConfiguredCluster[]): Pairs {
+  const predecessors = new Map<ConfiguredCluster, Predecessor>();
+  const [open, free] = [new Set(after), new Set(before)];
+  const pair = (cluster: ConfiguredCluster, old: ConfiguredCluster | undefined): void => {
+    if (old === undefined) return;
+    predecessors.set(cluster, old);
+    open.delete(cluster);
+    free.delete(old);
+  };
+  const pairBy = (markOf: (cluster: ConfiguredCluster) => string): void => {
+    const olds = groupBy([...free], markOf);
+    for (const [mark, [only, other]] of groupBy([...open], markOf))
+      if (only !== undefined && other === undefined && olds.get(mark)?.length === 1) pair(only, olds.get(mark)?.[0]);
+  };
+  for (const markOf of MARKS) pairBy(markOf);
+  // Equal contents come after the order, because a change can give one site what another had before.
+  if (open.size !== free.size) pairBy(contentsOf);
+  if (open.size === free.size) for (const cluster of [...open]) pair(cluster, [...free][0]);
+  for (const cluster of open) predecessors.set(cluster, free.size === 0 ? 'new' : 'ambiguous');
+  return {predecessors, removed: open.size === 0 ? [...free] : []};
+}
+
+export function pairsOf(after: readonly ConfiguredCluster[], before: readonly ConfiguredCluster[]): Pairs {
+  const [news, olds] = [groupBy(after, ({label}) => label), groupBy(before, ({label}) => label)];
+  const labels = new Set([...news.keys(), ...olds.keys()]);
+  const all = [...labels].map((label) => pairsAmong(news.get(label) ?? [], olds.get(label) ?? []));
+  return {
+    predecessors: new Map(all.flatMap(({predecessors}) => [...predecessors])),
+    removed: all.flatMap(({removed}) => removed),
+  };
+}
