@@ -275,6 +275,9 @@ function blameFor(
   atUs: number,
 ): Pick<MemberEnd, 'cause' | 'finding'> {
   if (isPortTaken(error)) return {cause: 'tester', finding: finding('port-taken', {member, error, atUs})};
+  // No fault fills the disk of a real member.
+  if (/no space left on device|disk quota exceeded/.test(error))
+    return {cause: 'tester', finding: finding('no-room-for-member', {member, error, atUs})};
   if (FROM_OUTSIDE.includes(error))
     return {cause: 'tester', finding: finding('signal-from-outside', {member, signal: error, atUs})};
   const stack = stackIn(readFileSync(logPath, 'utf8').split('\n'));

@@ -1,5 +1,5 @@
 // cluster/real/real-cluster.ts: a cluster of real etcd processes on loopback, as cluster/port.ts describes it: real time, and the hosts of clients.
-// The folder lies in memory where the system has /dev/shm: this is about answers, not about a disk.
+// The folder lies in memory if /dev/shm has room: this is about answers, not about a disk.
 
 import {mkdtempSync} from 'node:fs';
 import {join, resolve} from 'node:path';

@@ -1,14 +1,19 @@
 // cluster/real/temporary-root.ts: where real members keep their files.
-import {accessSync, constants, mkdtempSync} from 'node:fs';
+import {accessSync, constants, mkdtempSync, statfsSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {resolve} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
 
-/** In memory where the system has /dev/shm: fsync costs nothing there, and answers are the same. */
+const IN_MEMORY = '/dev/shm';
+/** Each member preallocates two WAL files of 64 MB, and several clusters can run at once. Docker's default is 64 MB. */
+const FREE_BYTES_MIN = 2 * 2 ** 30;
+
+/** In memory where the system has enough of it: fsync costs nothing there, and answers are the same. */
 export function temporaryRoot(): string {
   try {
-    accessSync('/dev/shm', constants.W_OK);
-    return '/dev/shm';
+    accessSync(IN_MEMORY, constants.W_OK);
+    const {bavail, bsize} = statfsSync(IN_MEMORY);
+    return bavail * bsize >= FREE_BYTES_MIN ? IN_MEMORY : tmpdir();
   } catch {
     return tmpdir();
   }

@@ -67,6 +67,12 @@ export const EXIT_RULES = {
     ({member, error}: Exit) => `another program has taken a port of ${member} (${error}); repeat the run`,
     'error',
   ),
+  'no-room-for-member': rule(
+    'simulator',
+    ({member, error}: Exit) =>
+      `this computer has no room for the files of ${member} (${error}); each member needs at least 130 MB, so set TMPDIR to a folder that has room`,
+    'error',
+  ),
   'signal-from-outside': rule(
     'simulator',
     ({member, signal}: {readonly member: string; readonly signal: string}) =>
