@@ -9,6 +9,7 @@ import type {User} from '../../server-core/client/credentials.ts';
 import type {MemberMessage, MembersResponse} from '../../server-core/etcdserverpb/cluster-messages.ts';
 import {memberListRequest} from '../../server-core/etcdserverpb/cluster-messages.ts';
 import {deleteRangeRequest, rangeRequest} from '../../server-core/etcdserverpb/types.ts';
+import {NOT_FOR_LEARNER} from '../../server-core/rpctypes/by-release.ts';
 import {
   ERR_CORRUPT,
   ERR_PERMISSION_DENIED,
@@ -23,9 +24,8 @@ const TIMEOUT_US = 5_000_000;
 const AFTER_COMMIT: readonly string[] = [ERR_USER_EMPTY, ERR_USER_NOT_FOUND, ERR_PERMISSION_DENIED, ERR_CORRUPT].map(
   ({message}) => message,
 );
-/** Their codes differ between releases. */
+/** Its code differs between releases. */
 const NOT_CAPABLE = 'etcdserver: not capable';
-const NOT_FOR_LEARNER = 'etcdserver: rpc not supported for learner';
 
 export interface ProbedMember {
   readonly name: string;

@@ -5,13 +5,15 @@ import type {Env} from '../../base/env/env.ts';
 import type {Fiber} from '../../base/env/fiber.ts';
 import {condition, sleepUs, type Waitable} from '../../base/env/fiber.ts';
 import type {MemberId} from '../../base/ids.ts';
-import {Client} from '../../server-core/client/client.ts';
+import type {Client} from '../../server-core/client/client.ts';
 import {type MembersResponse, memberListRequest} from '../../server-core/etcdserverpb/cluster-messages.ts';
 import type {StatusResponse} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import {statusRequest} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import {ERR_INVALID_AUTH_TOKEN} from '../../server-core/rpctypes/errors.ts';
+import {clientAddress} from '../etcdctl/commands.ts';
 import {v2StatusOf} from '../etcdctl/v2-commands.ts';
 import type {ClusterPort} from '../port.ts';
+import {StatusClient} from './status-client.ts';
 
 const INTERVAL_US = 100_000;
 const TIMEOUT_US = 1_000_000;
@@ -69,10 +71,14 @@ export class StatusWatch {
   /** Requests the status of a member as long as its process runs. */
   *follow(env: Env, member: string, address: string, isRunning: () => boolean): Fiber<void> {
     const {recorder} = this.port;
+    const leaderAddress = (): string | undefined => {
+      const leader = this.leader();
+      return leader && clientAddress(leader);
+    };
     const connect = (): Client => {
       const {root: user} = recorder;
       const options = {endpoints: [address], requestTimeoutUs: TIMEOUT_US};
-      const client = new Client(env, user === undefined ? options : {...options, user});
+      const client = new StatusClient(env, user === undefined ? options : {...options, user}, leaderAddress);
       client.start();
       return client;
     };

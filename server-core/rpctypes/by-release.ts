@@ -26,13 +26,15 @@ export interface ReleaseErrors {
   readonly authOldRevision: RpcError;
 }
 
+export const NOT_FOR_LEARNER = 'etcdserver: rpc not supported for learner';
+
 const AUTH_OLD_REVISION_UNMAPPED = unmapped(ownText(ERR_AUTH_OLD_REVISION));
 
 /** 3.6 changed the code of the first three from Unavailable to FailedPrecondition (#12985). */
 function makeErrors(code: 'Unavailable' | 'FailedPrecondition', authOldRevision: RpcError): ReleaseErrors {
   return Object.freeze({
     notCapable: rpcError(code, 'etcdserver: not capable'),
-    notForLearner: rpcError(code, 'etcdserver: rpc not supported for learner'),
+    notForLearner: rpcError(code, NOT_FOR_LEARNER),
     versionUnavailable: rpcError(code, 'etcdserver: cluster version not found during downgrade'),
     authOldRevision,
   });
