@@ -25,6 +25,7 @@ import {demandService} from './final-read.ts';
 import {OwnRenewals} from './own-renewals.ts';
 import {OwnWrites} from './own-writes.ts';
 import {ClientPromises} from './promises/client-promises.ts';
+import type {DriverTime} from './promises/promise.ts';
 
 /** As under systemd. */
 const RESTART_US = 100_000;
@@ -45,6 +46,13 @@ export interface IntermediaryOptions {
 
 export const needsBinaryFor = (program: IntermediaryName): SetupProblem =>
   new SetupProblem(`requests through ${program} need real members on the virtual clock: add --binary PATH`);
+
+const timeOn = (machine: Machine): DriverTime => ({
+  clockUs: () => machine.clock.monotonicUs(),
+  freeUs: () => machine.held.freeUs(),
+  stalledUs: () => machine.held.leftUs(),
+  delayUs: Math.max(machine.scheduling.delayUsMax, machine.scheduling.starvedUsMax),
+});
 
 export class Intermediary implements FaultedProgram, Replicas {
   readonly name: IntermediaryName;
@@ -67,7 +75,7 @@ export class Intermediary implements FaultedProgram, Replicas {
   private downCount = 0;
   /** Of the process that runs, if that is the driver. */
   private promises: ClientPromises | undefined;
-  private healedUs: number | undefined;
+  private isHealed = false;
 
   /** It starts when the first member serves. Throws InputError. */
   constructor(port: ClusterPort, options: IntermediaryOptions) {
@@ -126,7 +134,8 @@ export class Intermediary implements FaultedProgram, Replicas {
 
   /** The faults have ended. */
   heal(): void {
-    this.healedUs = this.port.nowUs();
+    this.isHealed = true;
+    this.promises?.heal();
   }
 
   /** For the end of a run in which the cluster has made progress. False: the run has ended before. */
@@ -135,7 +144,7 @@ export class Intermediary implements FaultedProgram, Replicas {
     const [member] = port.serving;
     if (member === undefined) return true;
     if (!(yield* demandService(port, name, this.addressOf(member)))) return false;
-    return this.promises === undefined || (yield* this.promises.finish(this.healedUs ?? port.nowUs()));
+    return this.promises === undefined || (yield* this.promises.finish());
   }
 
   setPaused(isPaused: boolean): void {
@@ -188,7 +197,7 @@ export class Intermediary implements FaultedProgram, Replicas {
     const number = this.processCount++;
     const renewals = new OwnRenewals(port.recorder, name);
     const writes = new OwnWrites(port.recorder, number);
-    const promises = name === 'clientv3' ? new ClientPromises(port) : undefined;
+    const promises = name === 'clientv3' ? new ClientPromises(port, timeOn(this.machine)) : undefined;
     const tap = renewals.tap();
     this.promises = promises;
     const {serves} = this.guests.start({
@@ -214,6 +223,7 @@ export class Intermediary implements FaultedProgram, Replicas {
       },
     });
     this.serves = serves;
+    if (this.isHealed) promises?.heal();
   }
 
   private dialled(socket: Connection, number: number, tap: GateTap): Connection {

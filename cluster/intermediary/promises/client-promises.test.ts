@@ -1,5 +1,6 @@
 import {describe, expect, it} from 'vitest';
 import {CLIENT_RULES} from '../../../history/findings/rules/client.ts';
+import {HeldTime} from '../../../sim/held-time.ts';
 import {Recorder} from '../../evidence/recorder.ts';
 import {driverEventIn} from '../driver-events.ts';
 import {ClientPromises} from './client-promises.ts';
@@ -15,18 +16,25 @@ const NO_LEADER = {code: 'Unavailable', message: 'etcdserver: no leader'};
 const OLD_TOKEN = {code: 'InvalidArgument', message: 'etcdserver: revision of auth store is old'};
 const DENIED = {code: 'PermissionDenied', message: 'etcdserver: permission denied'};
 
-/** A number lets so many milliseconds pass, and `calm` ends the faults. Without it, they end after the last step. */
+/**
+ * A number lets so many milliseconds pass, and `calm` ends the faults. Without it, they end after the last step.
+ * `stallMs` stalls the driver, and `gainMs` is what its clock has gained by drifting.
+ */
 function failuresOf(steps) {
-  let nowUs = 0;
-  let calmUs: number | undefined;
+  let [nowUs, gainUs] = [0, 0];
   const recorder = new Recorder(() => nowUs);
-  const promises = new ClientPromises({nowUs: () => nowUs, recorder});
+  const clockUs = () => nowUs + gainUs;
+  const held = new HeldTime({monotonicUs: clockUs});
+  const time = {clockUs, freeUs: () => held.freeUs(), stalledUs: () => held.leftUs(), delayUs: 0};
+  const promises = new ClientPromises({nowUs: () => nowUs, recorder}, time);
   for (const step of steps) {
-    if (step === 'calm') calmUs = nowUs;
+    if (step === 'calm') promises.heal();
     else if (typeof step === 'number') nowUs += step * 1_000;
+    else if (step.stallMs !== undefined) held.stall(step.stallMs * 1_000);
+    else if (step.gainMs !== undefined) gainUs += step.gainMs * 1_000;
     else promises.take(driverEventIn(`etcdsim: ${JSON.stringify(step)}`));
   }
-  const phases = promises.finish(calmUs ?? nowUs);
+  const phases = promises.finish();
   for (let next = phases.next(); !next.done; next = phases.next(true)) nowUs = next.value.untilUs;
   return recorder.reported.map(({rule, detail}) => (detail === undefined ? rule : `${rule}: ${detail}`));
 }
@@ -79,6 +87,7 @@ const BROKEN = [
   ['cancelled-watch-remains: created', [...TWO_WATCHES, wanted(1, true)]],
   ['cancelled-watch-remains: creating', [...ONE_WATCH, wanted(2), wanted(1, false), served(2)]],
   ['keep-alive-closed-early', [...keeping(), ...renewal(60), 5_000, kept(false)]],
+  ['keep-alive-closed-early', [...keeping(), ...renewal(60), 59_000, kept(false)]],
   ['keep-alive-not-closed', [...keeping(), ...renewal(0), 2_000]],
   ['abandoned-lease-renewed', [...keeping(), ...renewal(60), kept(true), 'calm', 2_000, ...renewal(60)]],
   ['abandoned-key-remains: Lock/Lock', [abandoned(0)]],
@@ -99,6 +108,25 @@ const KEPT = {
   'the stream of a cancelled watch ends': [...TWO_WATCHES, wanted(1, true), {event: 'ended', stream: 3, error: null}],
   'keep-alives end with their lease': [...keeping(), ...renewal(60), 20_000, ...renewal(0), kept(false)],
   'keep-alives end without a response': [...keeping(), ...renewal(60), 60_000, kept(false)],
+  'a fast clock ends keep-alives': [...keeping(), ...renewal(60), 55_000, {gainMs: 5_000}, kept(false)],
+  'a stall holds a response until the lease has run out': [
+    ...keeping(),
+    ...renewal(60),
+    55_000,
+    {stallMs: 6_000},
+    ...renewal(60),
+    6_000,
+    kept(false),
+  ],
+  'a stall that outlasts its fault delays the last keep-alive': [
+    ...keeping(),
+    ...renewal(60),
+    {stallMs: 5_000},
+    kept(true),
+    'calm',
+    5_000,
+    ...renewal(60),
+  ],
   'keep-alives that require a leader have none': [...keeping(true), ...renewal(60), kept(false)],
   'a fault delays the last keep-alive': [...keeping(), ...renewal(60), kept(true), 5_000, ...renewal(60)],
   'a waiter deletes its key': [abandoned(1)],

@@ -11,7 +11,7 @@ import {Endpoints} from './endpoints.ts';
 import {KeepAlives} from './keep-alives.ts';
 import {LEASE_KEYS} from './lease-keys.ts';
 import {Ordering} from './ordering.ts';
-import type {ClientPromise, Moment} from './promise.ts';
+import type {ClientPromise, DriverTime, Moment} from './promise.ts';
 import {Reconnections} from './reconnections.ts';
 import {RETRIES} from './retries.ts';
 import {Watches} from './watches.ts';
@@ -21,20 +21,30 @@ const PATIENCE_US = 30 * SECOND_US;
 
 export class ClientPromises {
   private readonly port: Pick<ClusterPort, 'nowUs' | 'recorder'>;
-  private readonly promises: readonly ClientPromise[] = [
-    RETRIES,
-    new Reconnections(),
-    new Watches(),
-    new KeepAlives(),
-    new Cancellations(),
-    new Ordering(),
-    new Endpoints(),
-    new Caches(),
-    LEASE_KEYS,
-  ];
+  private readonly time: DriverTime;
+  private readonly promises: readonly ClientPromise[];
+  /** In the driver's free time. */
+  private calmUs: number | undefined;
 
-  constructor(port: Pick<ClusterPort, 'nowUs' | 'recorder'>) {
+  constructor(port: Pick<ClusterPort, 'nowUs' | 'recorder'>, time: DriverTime) {
     this.port = port;
+    this.time = time;
+    this.promises = [
+      RETRIES,
+      new Reconnections(),
+      new Watches(),
+      new KeepAlives(time),
+      new Cancellations(),
+      new Ordering(),
+      new Endpoints(),
+      new Caches(),
+      LEASE_KEYS,
+    ];
+  }
+
+  /** The faults have ended. */
+  heal(): void {
+    this.calmUs = this.time.freeUs();
   }
 
   private get now(): Moment {
@@ -49,13 +59,14 @@ export class ClientPromises {
   }
 
   /** Gives the client time to clean up, and reports what is left. False: the run has ended before. */
-  *finish(calmUs: number): Phases<boolean> {
-    const {port, promises} = this;
+  *finish(): Phases<boolean> {
+    const {port, promises, time, calmUs = time.freeUs()} = this;
     // The cluster has only just recovered, and so can the client.
     const untilUs = port.nowUs() + Math.max(...promises.map((promise) => promise.calmUsMin?.(this.now) ?? 0));
     if (!(yield {untilUs})) return false;
     const pending = (): Finding[] => promises.flatMap((promise) => promise.pending?.(this.now, calmUs) ?? []);
-    const end = yield* waitUntil(port, () => pending().length === 0, {limitUs: PATIENCE_US, isCostly: true});
+    const limitUs = time.stalledUs() + PATIENCE_US;
+    const end = yield* waitUntil(port, () => pending().length === 0, {limitUs, isCostly: true});
     if (end === 'late') for (const found of pending()) port.recorder.report(found);
     return end !== 'run-ended';
   }

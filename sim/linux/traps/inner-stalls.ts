@@ -154,8 +154,9 @@ export class InnerStalls {
 
   /** `length`: microseconds, or what ends the stall. */
   private *hold(name: string, length: number | Waitable<unknown>): Fiber<void> {
-    const {clock, digest, env} = this.process;
+    const {clock, digest, env, machine} = this.process;
     digest.text(name);
+    if (typeof length === 'number') machine.held.stall(length);
     const end = typeof length === 'number' ? new Deadline(env.clock, clock.nowUs + length) : length;
     while (!end.ready()) yield end;
   }

@@ -11,6 +11,7 @@ export function* act({process}: Thread, name: string, {stallUs, crash}: TrapActi
   const {clock, digest, env, machine, monitor} = process;
   digest.text(name);
   const end = new Deadline(env.clock, clock.nowUs + stallUs);
+  machine.held.stall(stallUs);
   if (stallUs > 0) yield* monitor.during(until(end));
   if (crash === undefined) return machine.traps.onStallEnd?.();
   if (crash === 'kill') machine.kill(`at ${name}`);
