@@ -26,7 +26,8 @@ test.runIf(path)('lists the connection, and none of the calls of the examination
     ],
     safetyUs: 1_500_000,
   });
-  const {record} = runPlan(plan, {engine: onBuilds(findBuilds([{path, place: path}])), seed: 1});
+  const engine = {...onBuilds(findBuilds([{path, place: path}])), warnings: {fails: true}};
+  const {record} = runPlan(plan, {engine, seed: 1});
   expect(transcriptOf(record).calls.filter(({method}) => method.includes('Lock'))).toEqual([]);
   const limits = {trialsMax: 3, budget: new Budget(15_000)};
   const {story, small} = await explainRun(failedRunIn(record, plan), {command: '', limits});

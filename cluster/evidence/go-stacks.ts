@@ -13,9 +13,13 @@ const OF_LIBRARIES =
 /** A goroutine that waits in one of these is not idle: another one holds what it needs. */
 const CONTENDED = /^(?:runtime\.chansend|sync\.\(\*(?:RW)?Mutex\)\.R?Lock|sync\.\(\*WaitGroup\)\.Wait)/;
 
-/** The innermost function that is not one of a library. Causes are named after it. */
+/** The innermost frame that is not one of a library. */
+export const ownFrameOf = (stack: readonly GoFrame[]): GoFrame | undefined =>
+  stack.find(({name}) => !OF_LIBRARIES.test(name)) ?? stack.at(-1);
+
+/** The function of that frame. Causes are named after it. */
 export function placeOf(stack: readonly GoFrame[]): string {
-  const frame = stack.find(({name}) => !OF_LIBRARIES.test(name)) ?? stack.at(-1);
+  const frame = ownFrameOf(stack);
   return frame === undefined ? 'an unknown function' : plainFunctionName(frame.name);
 }
 

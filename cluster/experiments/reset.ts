@@ -43,8 +43,8 @@ function* ask(
 }
 
 /** Returns the voters that serve no linearizable read in time. */
-export function* awaitVoters({env, requester, members}: Site): Fiber<string[]> {
-  const deadline = after(env.clock, RECOVERY_US);
+export function* awaitVoters({env, requester, members}: Site, limitUs = RECOVERY_US): Fiber<string[]> {
+  const deadline = after(env.clock, limitUs);
   const read = {op: 'call', rpc: 'KV/Range', request: {key: FIRST_KEY, count_only: true}, timeoutUs: READ_US} as const;
   const late: string[] = [];
   for (const member of votersOf(members)) {

@@ -4,14 +4,20 @@ import type {GoFrame} from '../../sim/function-traps.ts';
 import type {Goroutine, Inspection} from '../../sim/inspection.ts';
 import type {Machine} from '../../sim/machine.ts';
 import type {Fault} from '../faults/fault-schema.ts';
-import type {PlannedCall} from '../requests/request-schema.ts';
+import type {PlannedCall, RequestGroup} from '../requests/request-schema.ts';
 import type {Examined} from './site.ts';
 
 export type Deed =
-  | {readonly calls: readonly PlannedCall[]; readonly member: string}
+  | {
+      readonly calls: readonly PlannedCall[];
+      readonly member: string;
+      readonly measuresMemory?: RequestGroup['measuresMemory'];
+    }
   | {readonly fault: Fault; readonly targets: readonly string[]};
 
 export type Action = Deed & {readonly fromUs: number; untilUs: number};
+
+export type GroupAction = Extract<Action, {readonly calls: unknown}>;
 
 export interface Period {
   readonly fromUs: number;
@@ -34,6 +40,10 @@ export class ActionLog {
   private readonly lastUs = new Map<Machine, number>();
   /** By binary: for each of its processes, what had created the goroutines of the first look. */
   private readonly firstCreators = new Map<string, (readonly GoFrame[])[]>();
+
+  get groups(): GroupAction[] {
+    return this.actions.filter((action) => 'calls' in action);
+  }
 
   /** `serving`: the processes that have completed their start. */
   begin(deed: Deed, atUs: number, serving: readonly Examined[]): Action {

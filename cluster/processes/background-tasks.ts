@@ -14,13 +14,11 @@ import {type Fields, fieldsOf, textOf} from '../generator/bindings.ts';
 import {listIn} from '../requests/known-values.ts';
 import {snapshotsIn, wholeWal} from './member-wal.ts';
 import type {ProcessSite} from './site.ts';
-import {PATIENCE_US, Use, unfinishedAmong} from './use.ts';
+import {Use, unfinishedAmong} from './use.ts';
 
 /** Heartbeats make waiting expensive, so a task with a longer period is left out. */
 export const PERIOD_US_MAX = 2 * SECOND_US;
 const LOOKS_PER_PERIOD = 4;
-/** The clock of a member need not be as fast as ours. */
-const EARLIEST_SHARE = 0.8;
 /** The leader revokes expired leases at a limited rate, which a run can lower. etcd: leaseRevokeRate. */
 const LEASES_MAX = 12;
 const LONG_TTL = 600;
@@ -40,13 +38,13 @@ type Task = (use: Use, settings: Partial<ServerConfigInput>) => Fiber<Early | un
 const numberIn = (fields: Fields | undefined, name: string): number => Number(textOf(fields?.[name] ?? 0));
 const inHeader = (response: Fields | undefined, name: string): number => numberIn(fieldsOf(response?.['header']), name);
 
-/** `sinceUs`: before the call that has given the work. */
+/** `sinceUs`: before the call that has given the work. No clock drifts after the faults, so no margin is needed. */
 function* awaitWork(use: Use, sinceUs: number, dueUs: number, isDone: () => Fiber<boolean>): Fiber<Early | undefined> {
   const {env, port} = use.site;
   do yield* sleepUs(env.clock, Math.ceil(dueUs / LOOKS_PER_PERIOD));
   while (!(yield* isDone()));
   const tookUs = port.nowUs() - sinceUs;
-  return tookUs < EARLIEST_SHARE * dueUs ? {tookUs, dueUs} : undefined;
+  return tookUs < dueUs ? {tookUs, dueUs} : undefined;
 }
 
 function* leaseExpires(use: Use): Fiber<Early | undefined> {
@@ -157,9 +155,12 @@ export function* missedTasks(
   }
   const termBefore = yield* term();
   const started = Object.entries(TASKS).map(([task, run]) => ({task, fiber: env.spawn(task, watch(task, run))}));
-  const missed = yield* unfinishedAmong(env, started);
+  const missed = yield* unfinishedAmong(site, started);
   for (const {fiber} of missed) fiber.cancel();
   // A new leader begins the time of each lease again.
   if (missed.length === 0 || (yield* term()) !== termBefore) return findings;
-  return [...findings, ...missed.map(({task}) => finding('task-not-done', {member, task, waitedUs: PATIENCE_US}))];
+  return [
+    ...findings,
+    ...missed.map(({task}) => finding('task-not-done', {member, task, waitedUs: site.waits.patienceUs})),
+  ];
 }

@@ -6,12 +6,18 @@ import {goroutinesText, stuckGoroutines} from '../evidence/go-stacks.ts';
 import type {SimulatedCluster} from '../simulated/simulated-cluster.ts';
 import {machinesOf, type ProcessSite, processesOf} from './site.ts';
 
-/** Within this time, the processes may make so many steps, and more for each request. */
-const STEPS = {us: 5 * SECOND_US, events: 200_000, eventsOfRequest: 500, lookEvery: 8_192} as const;
+/** Within this time, the processes may make so many steps, and more for each request and each heartbeat. */
+const STEPS = {
+  us: 5 * SECOND_US,
+  events: 200_000,
+  eventsOfRequest: 500,
+  eventsOfHeartbeat: 50,
+  lookEvery: 8_192,
+} as const;
 /** For a loop that computes much and makes few steps. Even a race build needs far less for a second of a run. */
 const CPU = {us: SECOND_US, seconds: 60} as const;
 
-type Scene = Pick<ProcessSite, 'members' | 'intermediary'> & {readonly port: SimulatedCluster};
+type Scene = Pick<ProcessSite, 'members' | 'intermediary' | 'waits'> & {readonly port: SimulatedCluster};
 
 export class BusyProcesses {
   /** They end the run. */
@@ -44,12 +50,14 @@ export class BusyProcesses {
   }
 
   private countSteps(): void {
-    const {port} = this.scene;
+    const {port, members, waits} = this.scene;
     const {eventCount, nowUs: atUs} = port.sim.kernel;
     const {operations, calls} = port.recorder;
     const now = {atUs, eventCount, requestCount: operations.length + calls.length};
     if (atUs > this.steps.atUs + STEPS.us) this.steps = now;
-    const events = STEPS.events + STEPS.eventsOfRequest * (now.requestCount - this.steps.requestCount);
+    const heartbeatCount = members.everyone.length * Math.floor(STEPS.us / waits.heartbeatUs);
+    const requestCount = now.requestCount - this.steps.requestCount;
+    const events = STEPS.events + STEPS.eventsOfRequest * requestCount + STEPS.eventsOfHeartbeat * heartbeatCount;
     if (eventCount - this.steps.eventCount <= events) return;
     const facts = {events, seconds: STEPS.us / SECOND_US, stack: this.stacks()};
     this.findings.push(finding('never-at-rest', {...facts, ...port.place()}));

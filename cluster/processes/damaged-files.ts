@@ -2,16 +2,16 @@
 // it votes and serves with less than it has acknowledged. Source: etcd documentation, "etcd persistent storage files".
 import {fromBytes} from '../../base/byte-string.ts';
 import {after, type Fiber, sleepUs} from '../../base/env/fiber.ts';
-import type {Random} from '../../base/random.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import {walFolder} from '../../server-core/datadir/offline-log.ts';
 import {segmentsFrom} from '../../server-core/wal/names.ts';
 import type {SimDisk} from '../../sim/disk.ts';
 import {WalTail} from '../evidence/wal-tail.ts';
 import {DATA_DIR} from '../members/member-program.ts';
+import type {DamageName} from './choices.ts';
 import {VALUE} from './damaged-value.ts';
 import {diskOf, snapshotsIn, walNamesOn} from './member-wal.ts';
-import {PATIENCE_US, type Use} from './use.ts';
+import type {Use} from './use.ts';
 
 const WAL = walFolder(DATA_DIR);
 const LOOK_US = 50_000;
@@ -57,11 +57,11 @@ const removeDatabase: Damage = ({disk, snapshotIndex}) => {
   return true;
 };
 
-/** By their names in a finding. */
-const DAMAGES: Readonly<Record<string, Damage>> = {
-  'a changed bit in an entry of its WAL': changeBitOfEntry,
-  'a gap between its WAL files': removeWalFile,
-  'a snapshot, but no database': removeDatabase,
+/** `text` is for the finding. */
+const DAMAGES: Readonly<Record<DamageName, {readonly text: string; readonly make: Damage}>> = {
+  'changed-bit': {text: 'a changed bit in an entry of its WAL', make: changeBitOfEntry},
+  'missing-wal-file': {text: 'a gap between its WAL files', make: removeWalFile},
+  'missing-database': {text: 'a snapshot, but no database', make: removeDatabase},
 };
 
 /** Undefined: the reading has not reached the stored value, as when a fault has damaged an earlier record. */
@@ -76,16 +76,16 @@ function filesOn(disk: SimDisk): Files | undefined {
 }
 
 /** After storeValue() and the shutdown of the member. Undefined: it could not be tried. */
-export function* acceptedDamage(use: Use, random: Random): Fiber<Finding[] | undefined> {
-  const {env, port, members} = use.site;
+export function* acceptedDamage(use: Use, names: readonly DamageName[]): Fiber<Finding[] | undefined> {
+  const {env, port, members, waits} = use.site;
   const files = filesOn(diskOf(use));
-  const [damage] = (files && random.shuffle(Object.entries(DAMAGES)).find(([, make]) => make(files))) ?? [];
+  const damage = files && names.map((name) => DAMAGES[name]).find(({make}) => make(files))?.text;
   if (damage === undefined) return undefined;
   const member = members.named(use.member);
   // Releases differ in their message, and in whether they panic.
   member.expectedEnd = '';
   members.letRun(member);
-  const late = after(env.clock, PATIENCE_US);
+  const late = after(env.clock, waits.patienceUs);
   while (port.stateOf(member.name).kind === 'starting' && !late.ready()) yield* sleepUs(env.clock, LOOK_US);
   if (!member.isUp) return [];
   return late.ready() ? undefined : [finding('damage-accepted', {member: member.name, damage})];

@@ -7,7 +7,7 @@ import {fieldsOf, textOf} from '../generator/bindings.ts';
 import {flipBit} from '../operator/damaged-data.ts';
 import {listIn} from '../requests/known-values.ts';
 import {PERIOD_US_MAX} from './background-tasks.ts';
-import {PATIENCE_US, type Use, unfinishedAmong} from './use.ts';
+import {type Use, unfinishedAmong} from './use.ts';
 
 const TASK = 'the alarm for a damaged value';
 export const VALUE = 'a value that is damaged later';
@@ -59,9 +59,9 @@ export function* unnoticedDamage(use: Use, check: HashCheck): Fiber<Finding[] | 
   const {env, port, members} = site;
   if (flipBit(port, member, VALUE) !== undefined) return undefined;
   members.letRun(members.named(member));
-  const [waiting] = yield* unfinishedAmong(env, [{fiber: env.spawn(TASK, awaitAlarm(use, check))}]);
+  const [waiting] = yield* unfinishedAmong(site, [{fiber: env.spawn(TASK, awaitAlarm(use, check))}]);
   if (waiting === undefined) return [];
   waiting.fiber.cancel();
   if (!(yield* isStillDamaged(use))) return undefined;
-  return [finding('task-not-done', {member, task: TASK, waitedUs: PATIENCE_US})];
+  return [finding('task-not-done', {member, task: TASK, waitedUs: site.waits.patienceUs})];
 }

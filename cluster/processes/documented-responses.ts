@@ -1,13 +1,17 @@
 // cluster/processes/documented-responses.ts: what the documentation of the API says about codes and fields, whatever the
 // store contains. The model was made to equal etcd, so it cannot notice where etcd breaks these.
+import {fromBytes} from '../../base/byte-string.ts';
 import {objectsIn} from '../../base/nested-fields.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {ClientPayload} from '../../server-core/api/payloads.ts';
+import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';
 import type {ResponseHeader} from '../../server-core/etcdserverpb/types.ts';
 import {loggedMethod} from '../evidence/record-call.ts';
 import type {ClusterPort} from '../port.ts';
 import type {PayloadTap} from '../wire/wire-network.ts';
+import {isWithoutAnswer} from './use.ts';
 
+type Call = Extract<ClientPayload, {readonly kind: 'call' | 'open'}>;
 type Message = Readonly<Record<string, unknown>>;
 
 interface FieldRule {
@@ -41,12 +45,6 @@ const FIELD_RULES: readonly FieldRule[] = [
     field: 'createRevision',
     promise: 'a key is created before its last modification, and each further version has a later revision',
     holds: (pair) => numberIn(pair, 'version') <= 1 + numberIn(pair, 'modRevision') - numberIn(pair, 'createRevision'),
-  },
-  {
-    methods: /^Maintenance\/Status$/,
-    field: 'dbSizeInUse',
-    promise: 'the size in use is a part of the size of the database',
-    holds: (status) => numberIn(status, 'dbSizeInUse') <= numberIn(status, 'dbSize'),
   },
   {
     methods: /^Lease\/LeaseTimeToLive$/,
@@ -97,9 +95,15 @@ const REPEATED =
 /** No call is repeated when its own time is over, or after a failure of the disk. */
 const IS_FINAL = /context (?:deadline exceeded|canceled)|input\/output error|no space left/;
 
+/** A retry sends the same request with the same credentials. A stream has no request when it is opened. */
+function attemptOf(call: Call): string {
+  const request = call.kind === 'call' ? RPCS[call.method].request.encode(call.request) : new Uint8Array(0);
+  return `${call.method} ${call.metadata?.token} ${fromBytes(request)}`;
+}
+
 export class DocumentedResponses {
   private readonly port: Pick<ClusterPort, 'recorder' | 'place'>;
-  /** By method. A later success shows that the failure has passed. */
+  /** By attempt. A later success of the same one shows that a retry would have helped. */
   private readonly unknown = new Map<string, Finding[]>();
 
   constructor(port: DocumentedResponses['port']) {
@@ -108,30 +112,40 @@ export class DocumentedResponses {
 
   /** For a new connection to the member. */
   tapOf(member: string): PayloadTap {
-    const methods = new Map<number, string>();
+    const calls = new Map<number, Call>();
     return {
       sent: (payload) => {
-        if (payload.kind === 'call' || payload.kind === 'open') methods.set(payload.id, loggedMethod(payload.method));
+        if (payload.kind === 'call' || payload.kind === 'open') calls.set(payload.id, payload);
       },
       received: (payload) => {
-        const method = 'id' in payload ? methods.get(payload.id) : undefined;
-        if (method !== undefined) this.judge(member, method, payload);
+        const call = 'id' in payload ? calls.get(payload.id) : undefined;
+        if (call === undefined) return;
+        if (payload.kind === 'reply' || payload.kind === 'failure' || payload.kind === 'end') calls.delete(call.id);
+        this.judge(member, call, payload);
       },
     };
   }
 
-  private judge(member: string, method: string, payload: ClientPayload): void {
+  private judge(member: string, call: Call, payload: ClientPayload): void {
     const {port, unknown} = this;
+    const method = loggedMethod(call.method);
     if (payload.kind === 'reply' || payload.kind === 'message') {
       const isOfStream = payload.kind === 'message';
       const broken = brokenFields(member, method, isOfStream ? payload.message : payload.response, isOfStream);
       for (const found of broken) port.recorder.report({...found, ...port.place()});
-      for (const found of unknown.get(method) ?? []) port.recorder.report(found);
-      unknown.delete(method);
+      if (unknown.size > 0 && REPEATED.test(method)) this.succeeded(attemptOf(call));
     }
     const error = payload.kind === 'failure' || payload.kind === 'end' ? payload.error : undefined;
     if (error?.code !== 'Unknown' || !REPEATED.test(method) || IS_FINAL.test(error.message)) return;
+    // A refusal ends when somebody changes the permissions or the data, and no retry does that.
+    if (!isWithoutAnswer(error)) return;
     const found = finding('code-stops-retries', {member, method, error: error.message, ...port.place()});
-    unknown.set(method, [...(unknown.get(method) ?? []), found]);
+    const attempt = attemptOf(call);
+    unknown.set(attempt, [...(unknown.get(attempt) ?? []), found]);
+  }
+
+  private succeeded(attempt: string): void {
+    for (const found of this.unknown.get(attempt) ?? []) this.port.recorder.report(found);
+    this.unknown.delete(attempt);
   }
 }

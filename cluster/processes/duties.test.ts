@@ -7,11 +7,12 @@ let alarmCounts = [];
 /** One member, which lacks every page. */
 const site = {
   env: {clock: {monotonicUs: () => 0}},
+  waits: {patienceUs: 1},
   members: {all: [{name: 'm1', isWanted: true, isForClients: true}], specOf: () => ({release: '3.6.14', flags: {}})},
   requester: {
-    *answer() {
+    *answer({rpc}) {
       yield* [];
-      const alarms = Array.from({length: alarmCounts.shift()}, () => ({}));
+      const alarms = Array.from({length: rpc === 'Maintenance/Alarm' ? alarmCounts.shift() : 0}, () => ({}));
       return {end: {kind: 'reply'}, fields: () => ({alarms})};
     },
     *get() {
@@ -24,8 +25,7 @@ const site = {
 
 function outcomeWith(...counts) {
   alarmCounts = counts;
-  // With these draws, the run does not wait for background tasks.
-  const duties = new Duties(site, {below: () => 1, pick: ([first]) => first});
+  const duties = new Duties(site, {awaitsTasks: false});
   const {value} = duties.whileHealthy().next();
   return {rules: value.map(({rule}) => rule), isComplete: duties.isComplete};
 }

@@ -1,15 +1,16 @@
 // cluster/processes/duties.ts: chooses which duties of a member the examination tests. They follow from its release and its
 // flags, and a member that neglects one still gives the right answers to the history.
 import type {Fiber} from '../../base/env/fiber.ts';
-import type {Random} from '../../base/random.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {ServerConfigInput} from '../../server-core/server/config.ts';
 import {votersOf} from '../experiments/reset.ts';
 import {listIn} from '../requests/known-values.ts';
 import {settingsOfMember} from '../setup/member-settings.ts';
 import {missedTasks} from './background-tasks.ts';
+import {type Choices, damagesOf, voterNamed} from './choices.ts';
 import {acceptedDamage} from './damaged-files.ts';
 import {hashCheckOf, storeValue, unnoticedDamage} from './damaged-value.ts';
+import {contradictingSizes} from './database-sizes.ts';
 import {failingRoutes, missingProxyPages} from './http-routes.ts';
 import type {ProcessSite} from './site.ts';
 import {Use} from './use.ts';
@@ -28,50 +29,49 @@ function* mayHaveAlarm(use: Use): Fiber<boolean> {
 }
 
 export class Duties {
-  /** False: a test that the run had drawn could not be made. */
+  /** False: a test that the run had chosen could not be made. */
   isComplete = true;
   private readonly site: ProcessSite;
-  private readonly random: Random;
-  /** Either the background tasks, or a last test. Each costs about as much as one situation of a run. */
-  private readonly awaitsTasks: boolean;
+  private readonly choices: Choices;
 
-  constructor(site: ProcessSite, random: Random) {
+  constructor(site: ProcessSite, choices: Choices) {
     this.site = site;
-    this.random = random;
-    this.awaitsTasks = random.below(2) === 0;
+    this.choices = choices;
   }
 
   /** Of one voter. */
   *whileHealthy(): Fiber<Finding[]> {
-    const {site, random} = this;
-    const member = random.pick(votersOf(site.members));
+    const {site, choices} = this;
+    const member = voterNamed(choices.member, votersOf(site.members));
     const use = new Use(site, member, 'settings');
     if (yield* mayHaveAlarm(use)) return this.tried(undefined);
     const settings = this.settingsOf(member);
     const findings = [
       ...(yield* failingRoutes(use, site.members.specOf(member).release, settings)),
       ...(yield* missingProxyPages(site)),
+      ...(yield* contradictingSizes(use)),
     ];
-    if (this.awaitsTasks) findings.push(...(yield* missedTasks(site, member, settings)), ...(yield* wrongPurge(use)));
+    if (choices.awaitsTasks)
+      findings.push(...(yield* missedTasks(site, member, settings)), ...this.tried(yield* wrongPurge(use, settings)));
     // The periodic check of hashes, or our own writes, can have raised an alarm meanwhile.
     return findings.length > 0 && (yield* mayHaveAlarm(use)) ? this.tried(undefined) : findings;
   }
 
   /** While `stopped` still runs. Undefined: this run has none. */
   *prepareLastTest(stopped: string): Fiber<LastTest | undefined> {
-    const {site, random} = this;
+    const {site, choices} = this;
     const others = votersOf(site.members).filter((name) => name !== stopped);
     const damaged = new Use(site, stopped, 'damage');
     const check = others.length === 0 ? undefined : hashCheckOf(this.settingsOf(stopped));
     if (check !== undefined && (yield* storeValue(damaged)))
       return this.lastTest('the test with a damaged value', unnoticedDamage(damaged, check));
-    if (this.awaitsTasks) return undefined;
+    if (choices.awaitsTasks) return undefined;
     if (others.length === 0) {
       // Without the value, the test says that it could not be made.
       yield* storeValue(damaged);
-      return this.lastTest('the test with damaged files', acceptedDamage(damaged, random));
+      return this.lastTest('the test with damaged files', acceptedDamage(damaged, damagesOf(choices)));
     }
-    const alone = new Use(site, random.pick(others), 'quorum');
+    const alone = new Use(site, voterNamed(choices.alone, others), 'quorum');
     // This call logs in, which needs a quorum.
     yield* alone.ask('KV/Range', {key: alone.key});
     return this.lastTest('the test without a quorum', wrongWithoutQuorum(site, alone.member));

@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest';
-import {isData, steadyGrowth} from './growth.ts';
+import {steadyGrowth} from './growth.ts';
 
 const interval = (repetitions, change) => ({repetitions, change: new Map(Object.entries(change))});
 
@@ -26,9 +26,7 @@ test('what grows by the same amount, whatever the number of repetitions is, is n
   expect([...growth]).toEqual([['leak', 96]]);
 });
 
-test.each([
-  [true, ['etcdserverpb.(*kVClient).Range', 'grpcproxy.(*kvProxy).Range', 'etcdserverpb._KV_Range_Handler']],
-  [false, ['grpcproxy.newWatchBroadcast', 'grpcproxy.(*watchProxy).Watch']],
-])('only what grpc-proxy keeps for KV is its cache: %s', (expected, names) => {
-  expect(isData(names.map((name) => ({name, file: 'a.go', line: 1})))).toBe(expected);
+test('a queue that has slowed down once is no leak, even if it grows faster afterwards', () => {
+  const early = [1, 1, 2].map((count) => interval(count, {queue: 4 * count}));
+  expect(steadyGrowth([...early, interval(12, {queue: 12}), interval(12, {queue: 48})]).size).toBe(0);
 });

@@ -30,13 +30,15 @@ test.each([
   const members = {named: () => member, ended: new Signal(), stop: () => (member.isUp = !exits)};
   const port = portWith([goroutine('osutil.HandleInterrupts', 'embed.stopServers', true)]);
   const env = {clock: bench.clock, choose: (count) => bench.choose(count)};
-  expect(bench.finish(tryShutdown({env, port, members}, 'm1'))).toMatchObject(findings);
+  expect(bench.finish(tryShutdown({env, port, members, waits: {patienceUs: 30_000_000}}, 'm1'))).toMatchObject(
+    findings,
+  );
 });
 
 describe('processes that are busy', () => {
-  function watched() {
+  function watched(heartbeatUs = 100_000) {
     const port = portWith([goroutine('mvcc.New', 'mvcc.spin', false), goroutine('mvcc.New', 'mvcc.idle', true)]);
-    return {port, busy: new BusyProcesses({port, members: {everyone: [{name: 'm1'}]}})};
+    return {port, busy: new BusyProcesses({port, members: {everyone: [{name: 'm1'}]}, waits: {heartbeatUs}})};
   }
   const MANY_EVENTS = 2 ** 18;
 
@@ -52,6 +54,12 @@ describe('processes that are busy', () => {
     const {port, busy} = watched();
     port.sim.kernel.eventCount = MANY_EVENTS;
     port.recorder.operations.length = 1_000;
+    expect(busy.hasFinding()).toBe(false);
+  });
+
+  test('and for more heartbeats', () => {
+    const {port, busy} = watched(1_000);
+    port.sim.kernel.eventCount = MANY_EVENTS;
     expect(busy.hasFinding()).toBe(false);
   });
 

@@ -12,7 +12,7 @@ import {PAGES_PORT} from '../../server-core/server/listeners.ts';
 import {exchange} from '../experiments/gateway.ts';
 import {CLIENT_PORT} from '../members/member-program.ts';
 import type {ProcessSite} from './site.ts';
-import {PATIENCE_US, RETRY_US, type Use} from './use.ts';
+import {RETRY_US, type Use} from './use.ts';
 
 const OK = 200;
 const NOT_FOUND = 404;
@@ -37,7 +37,7 @@ export function pagesOf(release: string, {enableV2}: Partial<ServerConfigInput>)
 
 function* failingPages(use: Use, paths: readonly string[]): Fiber<Finding[]> {
   const {member, site} = use;
-  const late = after(site.env.clock, PATIENCE_US);
+  const late = after(site.env.clock, site.waits.patienceUs);
   for (const path of paths) {
     for (let status = yield* use.get(path); status !== OK; status = yield* use.get(path)) {
       if (status === NOT_FOUND || late.ready()) return [finding('route-fails', {member, path, status})];

@@ -2,14 +2,15 @@
 // some actions. It is a leak if it grows with each repetition of those, and no timeout takes it back.
 
 import type {Fiber} from '../../base/env/fiber.ts';
+import {groupBy} from '../../base/group-by.ts';
 import {MissingProgram} from '../../base/input-error.ts';
-import type {Random} from '../../base/random.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
-import {requestCountOf} from '../requests/request-schema.ts';
-import type {Action, ActionLog} from './action-log.ts';
+import {votersOf} from '../experiments/reset.ts';
+import type {Action, ActionLog, GroupAction} from './action-log.ts';
+import type {MemoryChoice} from './choices.ts';
 import {type Interval, steadyGrowth} from './growth.ts';
-import {type Holdings, holdingsOf, type Wanted} from './holdings.ts';
-import {canBeRepeated, describeActions, leave, repeat} from './repetition.ts';
+import {type Holdings, holdingsOf, raftIndexOf, type Wanted} from './holdings.ts';
+import {canBeRepeated, describe, leave, type Repeated, repeat} from './repetition.ts';
 import {type Examined, type ProcessSite, passLongTime, processesOf, stillRuns} from './site.ts';
 import {suspicionOf} from './suspicions.ts';
 
@@ -17,15 +18,15 @@ import {suspicionOf} from './suspicions.ts';
 const MANY = 12;
 /** The repetitions between two readings. The run itself has filled most pools. */
 const INTERVALS = [1, 2, MANY] as const;
-/** Only what is allocated while it is recorded can be counted, so the first repetition replaces what the caches have. */
-const INTERVALS_OF_MEMORY = [1, 1, 2, MANY, MANY] as const;
-/** Nothing shows which action has left memory behind, and recording it is slow. So one run of so many tries a drawn one, and fewer if it has several processes. */
-const MEMORY_ONE_IN = 8;
-const RECORDED_REQUESTS_MAX = 60;
+/**
+ * Only what is allocated while it is recorded can be counted, so the first repetition replaces what the caches have.
+ * A process has many small queues that are in no table, such as that of its leases. They are full before the last
+ * interval ends, which only a run with a candidate pays for.
+ */
+const INTERVALS_OF_MEMORY = [1, 1, 2, MANY, MANY, 4 * MANY] as const;
 const ACTIONS_MAX = 6;
 
-interface Trial {
-  readonly actions: readonly Action[];
+interface Trial extends Repeated {
   readonly processes: readonly Examined[];
   readonly wanted: Wanted;
 }
@@ -51,30 +52,50 @@ function* suspectedTrial(site: ProcessSite, log: ActionLog): Fiber<Trial | undef
   return actions.length === 0 ? undefined : {actions, processes, wanted: {gauges, memory: false}};
 }
 
-function drawnTrial(site: ProcessSite, log: ActionLog, random: Random): Trial | undefined {
-  const groups = log.actions.filter(
-    (action) => 'calls' in action && requestCountOf([action]) <= RECORDED_REQUESTS_MAX && canBeRepeated(action),
-  );
-  if (groups.length === 0 || random.below(MEMORY_ONE_IN * processesOf(site).length) > 0) return undefined;
-  const action = random.pick(groups);
-  const isUsed = ({subject: {member}}: Examined): boolean =>
-    member === undefined || ('member' in action && action.member === member);
-  return {actions: [action], processes: examinedIn(site).filter(isUsed), wanted: {gauges: true, memory: true}};
+function memoryTrial(site: ProcessSite, {group, how}: MemoryChoice<GroupAction>): Trial {
+  const processes = examinedIn(site).filter(({subject: {member}}) => member === undefined || member === group.member);
+  // A client or proxy would take the requests to another member.
+  const isCutOff = how === 'cut-off' && site.intermediary === undefined && votersOf(site.members).length > 1;
+  return {actions: [group], isCutOff, processes, wanted: {gauges: true, memory: true}};
 }
+
+/** What the plan asks for comes first. `drawn` is for a run without a suspicion. */
+function* trialOf(site: ProcessSite, log: ActionLog, drawn?: MemoryChoice<GroupAction>): Fiber<Trial | undefined> {
+  const group = log.groups.find(({measuresMemory}) => measuresMemory !== undefined);
+  if (group?.measuresMemory !== undefined) return memoryTrial(site, {group, how: group.measuresMemory});
+  return (yield* suspectedTrial(site, log)) ?? (drawn && memoryTrial(site, drawn));
+}
+
+const intervalsOf = ({wanted}: Trial): readonly number[] => (wanted.memory ? INTERVALS_OF_MEMORY : INTERVALS);
 
 /** One process during a trial. */
 class Subject {
   readonly process: Examined;
-  readonly readings: Holdings[] = [];
+  private readonly trial: Trial;
+  private readonly readings: Holdings[] = [];
   private readonly intervals: Interval<string>[] = [];
+  private firstIndex: number | undefined;
 
-  constructor(process: Examined) {
+  constructor(process: Examined, trial: Trial) {
     this.process = process;
+    this.trial = trial;
   }
 
   /** For each repetition. What only some repetitions add is a pool that fills slowly. */
   get growth(): ReadonlyMap<string, number> {
-    return new Map([...steadyGrowth(this.intervals)].filter(([, rate]) => rate >= 1));
+    const total = intervalsOf(this.trial).reduce((sum, count) => sum + count, 0);
+    const passesBound = (key: string, rate: number): boolean =>
+      rate * total > (this.readings.at(-1)?.get(key)?.bound ?? 0);
+    return new Map([...steadyGrowth(this.intervals)].filter(([key, rate]) => rate >= 1 && passesBound(key, rate)));
+  }
+
+  /** Undefined: the bound of its raft log is not known. */
+  *read(site: ProcessSite): Fiber<Holdings | undefined> {
+    const {process, trial} = this;
+    const index = trial.wanted.memory ? yield* raftIndexOf(process, site) : 0;
+    if (index === undefined) return undefined;
+    this.firstIndex ??= index;
+    return yield* holdingsOf(process, site, trial.wanted, index - this.firstIndex);
   }
 
   add(holdings: Holdings, repetitions: number): void {
@@ -86,74 +107,88 @@ class Subject {
   }
 
   /** `last`: after all timeouts. Everything that the repetitions have added must still be there. */
-  findings(last: Holdings, action: string): Finding[] {
+  findings(last: Holdings): Finding[] {
     const repetitions = this.intervals.reduce((sum, one) => sum + one.repetitions, 0);
-    return [...this.growth].flatMap(([key, rate]) => {
+    const leaks = [...this.growth].flatMap(([key, rate]) => {
       const holding = last.get(key);
       const kept = (holding?.amount ?? 0) - (this.readings[0]?.get(key)?.amount ?? 0);
-      if (holding === undefined || kept < rate * repetitions) return [];
-      const {rule, place, stack} = holding;
-      return finding(rule, {...this.process.subject, place, count: Math.floor(rate), action, stack});
+      return holding === undefined || kept < rate * repetitions ? [] : {...holding, rate};
+    });
+    const action = describe(this.trial);
+    return [...groupBy(leaks, ({rule, place}) => `${rule} ${place}`).values()].flatMap(([first, ...others]) => {
+      if (first === undefined) return [];
+      const {rule, place, stack} = first;
+      const count = Math.floor(others.reduce((sum, {rate}) => sum + rate, first.rate));
+      return finding(rule, {...this.process.subject, place, count, action, stack});
     });
   }
 }
 
-function* grownIn(site: ProcessSite, {actions, processes, wanted}: Trial): Fiber<Subject[]> {
-  let subjects = processes.map((process) => new Subject(process));
+/** Undefined: the trial could not be completed. */
+function* grownIn(site: ProcessSite, trial: Trial): Fiber<Subject[] | undefined> {
+  const {processes, wanted} = trial;
+  let subjects = processes.map((process) => new Subject(process, trial));
   const record = (isOn: boolean): void => {
     for (const {inspection} of processes.filter(stillRuns)) {
       inspection.notesStacks = true;
       if (wanted.memory) inspection.heap?.record(isOn);
     }
   };
-  for (const [at, count] of [0, ...(wanted.memory ? INTERVALS_OF_MEMORY : INTERVALS)].entries()) {
-    for (let done = 0; done < count; done++) if (!(yield* repeat(site, actions, record))) return [];
+  for (const [at, count] of [0, ...intervalsOf(trial)].entries()) {
+    for (let done = 0; done < count; done++) if (!(yield* repeat(site, trial, record))) return undefined;
     if (count >= MANY) yield* passLongTime(site);
     if (count >= MANY) yield* leave(site);
-    for (const subject of subjects)
-      if (stillRuns(subject.process)) subject.add(yield* holdingsOf(subject.process, site, wanted), count);
+    for (const subject of subjects) {
+      if (!stillRuns(subject.process)) continue;
+      const holdings = yield* subject.read(site);
+      if (holdings === undefined) return undefined;
+      subject.add(holdings, count);
+    }
     subjects = subjects.filter(({process, growth}) => stillRuns(process) && (at === 0 || growth.size > 0));
     if (subjects.length === 0) break;
   }
   return subjects;
 }
 
-function* leaksIn(site: ProcessSite, trial: Trial): Fiber<Finding[]> {
+function* leaksIn(site: ProcessSite, trial: Trial): Fiber<LeaksResult> {
   yield* leave(site);
   const subjects = yield* grownIn(site, trial);
-  if (subjects.length === 0) return [];
+  if (subjects === undefined || subjects.length === 0) return {findings: [], isComplete: subjects !== undefined};
   const findings: Finding[] = [];
+  let isComplete = true;
   const judge = function* (isOfMembers: boolean): Fiber<void> {
     yield* leave(site);
     for (const subject of subjects) {
       const {process} = subject;
       if (!stillRuns(process) || (process.subject.member !== undefined) !== isOfMembers) continue;
-      findings.push(
-        ...subject.findings(yield* holdingsOf(process, site, trial.wanted), describeActions(trial.actions)),
-      );
+      const last = yield* subject.read(site);
+      if (last === undefined) isComplete = false;
+      else findings.push(...subject.findings(last));
     }
   };
   yield* judge(false);
   // What a client or proxy has not given up is no leak of a member.
   site.intermediary?.takeDown(site.intermediary.name, 'kill');
   yield* judge(true);
-  return findings;
+  return {findings, isComplete};
 }
 
 export interface LeaksResult {
   readonly findings: readonly Finding[];
-  /** False: a process was left out, or its goroutines or its heap cannot be read. */
+  /** False: a process was left out, its goroutines or its heap cannot be read, or the actions could not be repeated. */
   readonly isComplete: boolean;
 }
 
-export function* findLeaks(site: ProcessSite, log: ActionLog, random: Random): Fiber<LeaksResult> {
+export function* findLeaks(site: ProcessSite, log: ActionLog, drawn?: MemoryChoice<GroupAction>): Fiber<LeaksResult> {
   yield* leave(site);
   const all = examinedIn(site);
   const isReadable =
     all.length === processesOf(site).length && all.every(({inspection}) => inspection.goroutines() !== undefined);
-  const trial = (yield* suspectedTrial(site, log)) ?? drawnTrial(site, log, random);
+  const trial = yield* trialOf(site, log, drawn);
+  if (trial === undefined) return {findings: [], isComplete: isReadable};
   try {
-    return {findings: trial === undefined ? [] : yield* leaksIn(site, trial), isComplete: isReadable};
+    const {findings, isComplete} = yield* leaksIn(site, trial);
+    return {findings, isComplete: isComplete && isReadable};
   } catch (error) {
     if (!(error instanceof MissingProgram)) throw error;
     return {findings: [], isComplete: false};

@@ -4,8 +4,6 @@
 import {must} from '../../base/assert.ts';
 import type {Env} from '../../base/env/env.ts';
 import type {Fiber} from '../../base/env/fiber.ts';
-import type {Random} from '../../base/random.ts';
-import {SECOND_US} from '../../base/time-units.ts';
 import {PROCESS_CHECKS} from '../../history/findings/checks/processes.ts';
 import {crashSiteOf} from '../../history/findings/crash-site.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
@@ -19,45 +17,47 @@ import type {Fault} from '../faults/fault-schema.ts';
 import {EXAMINER} from '../members/transcript.ts';
 import type {Host} from '../port.ts';
 import type {PlannedRequestsOptions} from '../requests/planned-requests.ts';
-import type {PlannedCall} from '../requests/request-schema.ts';
+import type {RequestGroup} from '../requests/request-schema.ts';
 import {Requester} from '../requests/requester.ts';
 import type {RudeConnections} from '../requests/rude-connections.ts';
 import type {SimulatedCluster} from '../simulated/simulated-cluster.ts';
 import {ActionLog} from './action-log.ts';
 import {probeBlockedLog} from './blocked-log.ts';
 import {BusyProcesses} from './busy-processes.ts';
+import {type Choices, drawChoices, drawMemoryChoice, voterNamed} from './choices.ts';
 import {DocumentedResponses} from './documented-responses.ts';
 import {Duties} from './duties.ts';
 import {findLeaks} from './leaks.ts';
 import {isOnPurpose, servesPeer} from './panics.ts';
 import {tryServices} from './services.ts';
 import {tryShutdown} from './shutdown.ts';
-import {type Examined, LONG_TIME_US, machinesOf, type ProcessSite, passLongTime, processesOf} from './site.ts';
-import {CALL_US} from './use.ts';
+import {awaitStalls, type Examined, machinesOf, type ProcessSite, passLongTime, processesOf} from './site.ts';
 
 /** Of all processes together. With etcdsim's own memory, a run then stays within 2 GB. */
 const MEMORY_BYTES_MAX = 1_400 * 2 ** 20;
 /** That of gRPC. Sending takes no virtual time, so a stream without an end would fill any larger one before its client can leave. */
 const WINDOW_BYTES = 65_535;
-const EXAMINATION_US_MAX = 3_600 * SECOND_US;
+/** The examination waits at most so often for all timeouts, and for a call. */
+const WAITS_MAX = 12;
 
 /** A parser can swallow a timeout and read again, so a connection may need several. */
 const TIMEOUTS_MAX = 5;
-/** The wait is expensive, so only one run of so many makes it for a warning. */
-const WARNING_ONE_IN = 4;
 
-function* connectionsKeptOpen(site: ProcessSite, rude: RudeConnections, random: Random): Fiber<Finding[]> {
-  const isPromised = random.below(WARNING_ONE_IN) > 0;
+function* connectionsKeptOpen(site: ProcessSite, rude: RudeConnections, choices: Choices): Fiber<Finding[]> {
+  const isPromised = choices.awaitsIdleConnections !== true;
   if (!rude.awaitsTimeout(isPromised)) return [];
   for (let count = 0; count < TIMEOUTS_MAX && rude.awaitsTimeout(isPromised); count++) yield* passLongTime(site);
-  return rude.keptOpen(LONG_TIME_US);
+  return rude.keptOpen(site.waits.longTimeUs);
 }
 
-export interface ProcessScene extends Pick<ProcessSite, 'members' | 'nemesis' | 'intermediary' | 'goVariables'> {
+export interface ProcessScene
+  extends Pick<ProcessSite, 'members' | 'nemesis' | 'intermediary' | 'goVariables' | 'waits'> {
   readonly port: SimulatedCluster;
   readonly rude: RudeConnections;
   /** Of a listed request. */
   readonly timeoutUs: number;
+  /** Undefined: the plan leaves them to the seed. */
+  readonly choices: Choices | undefined;
 }
 
 export interface Examination {
@@ -96,12 +96,12 @@ export class ProcessChecks {
   }
 
   get ofRequests(): Pick<PlannedRequestsOptions, 'onGroup' | 'snapshotWindowBytes'> {
-    return {onGroup: (calls, member) => this.groupBegins(calls, member), snapshotWindowBytes: WINDOW_BYTES};
+    return {onGroup: (group, member) => this.groupBegins(group, member), snapshotWindowBytes: WINDOW_BYTES};
   }
 
-  private groupBegins(calls: readonly PlannedCall[], member: string): () => void {
+  private groupBegins({calls, measuresMemory}: RequestGroup, member: string): () => void {
     const {port} = this.scene;
-    const action = this.log.begin({calls, member}, port.nowUs(), this.serving);
+    const action = this.log.begin({calls, member, measuresMemory}, port.nowUs(), this.serving);
     return () => {
       action.untilUs = port.nowUs();
     };
@@ -138,7 +138,7 @@ export class ProcessChecks {
 
   /** After the end of the history, in a cluster that is idle. It must be ended at the exit of a member, or if the processes are too busy. */
   *examine(): Phases<Examination> {
-    const {port, members} = this.scene;
+    const {port, members, waits} = this.scene;
     const result: Examination = {findings: [], leftOut: []};
     const earlier = new Set(port.recorder.reported);
     let isDone = false;
@@ -149,8 +149,8 @@ export class ProcessChecks {
       yield* examineIn(env);
       isDone = true;
     });
-    if ((yield* waitUntil(port, () => isDone, {limitUs: EXAMINATION_US_MAX})) === 'late')
-      result.leftOut.push('processes');
+    const limitUs = WAITS_MAX * (waits.longTimeUs + 2 * waits.patienceUs);
+    if ((yield* waitUntil(port, () => isDone, {limitUs})) === 'late') result.leftOut.push('processes');
     // The other checks have no meaning without a history.
     const isOwn = ({check}: Finding): boolean => check in PROCESS_CHECKS || check === 'intermediary-crash';
     const reported = port.recorder.reported.filter((one) => !earlier.has(one) && isOwn(one));
@@ -167,7 +167,7 @@ export class ProcessChecks {
   }
 
   private *examineIn(env: Env, {findings, leftOut}: Examination): Fiber<void> {
-    const {port, rude, intermediary, timeoutUs} = this.scene;
+    const {port, rude, intermediary, timeoutUs, waits} = this.scene;
     const siteWith = (options: Pick<ProcessScene, 'timeoutUs' | 'intermediary'>): ProcessSite => ({
       ...this.scene,
       env,
@@ -175,27 +175,32 @@ export class ProcessChecks {
       requester: new Requester(env, {port, rude, snapshotWindowBytes: WINDOW_BYTES, isHealed: () => false, ...options}),
     });
     const random = port.random('processes');
+    const choices = this.scene.choices ?? drawChoices(votersOf(this.scene.members), random);
     intermediary?.setPaused(false);
     this.during = 'the use of its services';
-    const direct = siteWith({timeoutUs: CALL_US, intermediary: undefined});
+    // A call must still be open when the patience ends, so that its goroutine can be seen.
+    const direct = siteWith({timeoutUs: 2 * waits.patienceUs, intermediary: undefined});
+    yield* awaitStalls(direct);
     const services = yield* tryServices(direct);
     findings.push(...services.findings);
     if (!services.isComplete) leftOut.push('services');
     // A service that hangs also keeps its goroutines, and can hold up a shutdown.
     const hangs = findings.length > 0;
-    const duties = new Duties(direct, random.stream('settings'));
+    const duties = new Duties(direct, choices);
     if (!hangs) findings.push(...(yield* duties.whileHealthy()));
     direct.requester.disconnect();
     if (hangs) return;
     const site = siteWith({timeoutUs, intermediary});
     this.during = 'five idle minutes';
-    findings.push(...(yield* connectionsKeptOpen(site, rude, random.stream('connections'))));
+    findings.push(...(yield* connectionsKeptOpen(site, rude, choices)));
     this.during = 'the repetition of some actions';
-    const leaks = yield* findLeaks(site, this.log, random.stream('leaks'));
+    const groups = this.scene.choices === undefined ? this.log.groups : [];
+    const leaks = yield* findLeaks(site, this.log, drawMemoryChoice(groups, processesOf(site).length, random));
     findings.push(...leaks.findings);
     if (!leaks.isComplete) leftOut.push('leaks');
     this.during = 'its shutdown';
-    const stopped = random.pick(votersOf(site.members));
+    yield* awaitStalls(direct);
+    const stopped = voterNamed(choices.stopped, votersOf(site.members));
     const lastTest = yield* duties.prepareLastTest(stopped);
     direct.requester.disconnect();
     const ofShutdown = yield* tryShutdown(site, stopped);

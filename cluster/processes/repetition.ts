@@ -1,5 +1,5 @@
 // cluster/processes/repetition.ts: makes some actions of a run again, lets their clients leave, and removes their data.
-import {type Fiber, sleepUs, until} from '../../base/env/fiber.ts';
+import {after, type Fiber, sleepUs, until} from '../../base/env/fiber.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import {awaitVoters, empty, votersOf} from '../experiments/reset.ts';
 import type {Fault} from '../faults/fault-schema.ts';
@@ -23,9 +23,20 @@ const LASTS = /^Auth\/AuthEnable$|^Cluster\/Member(?:Add|Remove|Update|Promote)$
 const LENGTH_US_MAX = 2 * SECOND_US;
 /** For the responses and events that are on their way, and for the members to notice that a client has left. */
 const SETTLE_US = 30_000;
+/** Until a request has reached the place where it waits for the peers. */
+const GIVE_UP_US = 20_000;
+
+export interface Repeated {
+  readonly actions: readonly Action[];
+  /** The member of the requests cannot reach its peers, so the code that cleans up after a failure must run. */
+  readonly isCutOff?: boolean;
+}
+
+export const hasRepeatedCall = (calls: readonly PlannedCall[]): boolean =>
+  calls.some((call) => call.op !== 'sleep' && isRepeated(call));
 
 export function canBeRepeated(action: Action): boolean {
-  if ('calls' in action) return action.calls.some((call) => call.op !== 'sleep' && isRepeated(call));
+  if ('calls' in action) return hasRepeatedCall(action.calls);
   const {fault} = action;
   const crashes = 'how' in fault && (fault.how === 'kill' || fault.how === 'power-off');
   return !crashes && !ENDS_PROCESS.includes(fault.kind) && fault.kind !== 'clock';
@@ -38,7 +49,7 @@ const callsIn = (actions: readonly Action[]): PlannedCall[] =>
 
 const NAMES_SHOWN = 6;
 
-export function describeActions(actions: readonly Action[]): string {
+export function describe({actions, isCutOff}: Repeated): string {
   const requests = callsIn(actions).flatMap((call) => {
     if (call.op === 'connect') return `a connection to the ${call.listener} listener`;
     return call.op === 'http' ? `GET ${call.path}` : isApiCall(call) ? call.rpc : [];
@@ -46,7 +57,8 @@ export function describeActions(actions: readonly Action[]): string {
   const faults = actions.flatMap((action) => ('fault' in action ? `the fault ${action.fault.kind}` : []));
   const names = [...new Set([...faults, ...requests])];
   const rest = names.length > NAMES_SHOWN ? [`${names.length - NAMES_SHOWN} more`] : [];
-  return [...names.slice(0, NAMES_SHOWN), ...rest].join(', ');
+  const listed = [...names.slice(0, NAMES_SHOWN), ...rest].join(', ');
+  return isCutOff === true ? `${listed}, while the member is cut off from its peers` : listed;
 }
 
 /** Each connection of a client ends, as if that had been killed. */
@@ -80,6 +92,23 @@ function* act(site: ProcessSite, action: Action, afterUs: number): Fiber<void> {
   yield* sleepUs(env.clock, 1 + durationUs);
 }
 
+/** A proposal is lost while the member still has a leader, and is not even made afterwards. So the calls are sent twice. */
+function* actCutOff(site: ProcessSite, action: Action): Fiber<void> {
+  const {env, requester, nemesis, waits} = site;
+  const member = targetOf(site, 'member' in action ? action.member : undefined);
+  const timeoutUs = GIVE_UP_US + waits.writeUs;
+  const calls = callsIn([action]).map((call) => (call.op === 'call' ? {...call, timeoutUs} : call));
+  const target = {who: 'named' as const, names: [member]};
+  const durationUs = waits.leaderlessUs + waits.patienceUs;
+  nemesis.begin({kind: 'partition', shape: 'isolate', clientsToo: false, loses: true, atUs: 0, durationUs, target}, [
+    member,
+  ]);
+  const leaderless = after(env.clock, waits.leaderlessUs);
+  yield* requester.sendAll(calls, member);
+  yield* until(leaderless);
+  yield* requester.sendAll(calls, member);
+}
+
 /** Enough for the revisions just before the newest, which most calls name. */
 const REVISION_COUNT = 4;
 
@@ -103,20 +132,23 @@ const ALL_DATA = 'Alarm LeaseGrant UserAdd RoleAdd';
  */
 export function* repeat(
   site: ProcessSite,
-  actions: readonly Action[],
+  {actions, isCutOff = false}: Repeated,
   during: (isOn: boolean) => void,
 ): Fiber<boolean> {
   const {env, nemesis} = site;
   const firstUs = Math.min(...actions.map(({fromUs}) => fromUs));
   yield* makeReferents(site, callsIn(actions));
   during(true);
-  const running = actions.map((action) => env.spawn('repetition', act(site, action, action.fromUs - firstUs)));
+  const running = actions.map((action) =>
+    env.spawn('repetition', isCutOff ? actCutOff(site, action) : act(site, action, action.fromUs - firstUs)),
+  );
   for (const {ended} of running) yield* until(ended);
   yield* sleepUs(env.clock, SETTLE_US);
   nemesis.lift();
   yield* leave(site);
   during(false);
-  if (actions.some((action) => 'fault' in action) && (yield* awaitVoters(site)).length > 0) return false;
+  const hadFault = isCutOff || actions.some((action) => 'fault' in action);
+  if (hadFault && (yield* awaitVoters(site, site.waits.patienceUs)).length > 0) return false;
   const isEmpty = (yield* empty(site, ALL_DATA)) !== undefined;
   yield* leave(site);
   return isEmpty;

@@ -6,7 +6,7 @@ import {type Finding, finding} from '../../history/findings/finding.ts';
 import {goroutinesText, handles, stuckGoroutines} from '../evidence/go-stacks.ts';
 import {votersOf} from '../experiments/reset.ts';
 import type {ProcessSite} from './site.ts';
-import {PATIENCE_US, Use, unfinishedAmong} from './use.ts';
+import {Use, unfinishedAmong} from './use.ts';
 
 /** Until the second caller of a lock waits. */
 const QUEUE_US = 40_000;
@@ -55,14 +55,15 @@ interface Tried {
 }
 
 /** All at once, so that they share their syncs. Returns a finding for the first service of each member that hangs. */
-function* hangsAmong(all: readonly Tried[], {env, port}: ProcessSite): Fiber<Finding[]> {
+function* hangsAmong(all: readonly Tried[], site: ProcessSite): Fiber<Finding[]> {
+  const {env, port, waits} = site;
   const started = all.map((one) => ({...one, fiber: env.spawn(one.service, one.run(one.use))}));
-  const hanging = yield* unfinishedAmong(env, started);
+  const hanging = yield* unfinishedAmong(site, started);
   const firsts = hanging.filter((one) => one === hanging.find(({use}) => use.member === one.use.member));
   const findings = firsts.map(({service, use: {member, rpc}}) => {
     const goroutines = port.machines?.machine(member).inspector.process?.goroutines();
     const stack = goroutinesText(stuckGoroutines(goroutines, handles(rpc)));
-    return finding('service-hangs', {member, service, rpc, seconds: PATIENCE_US / SECOND_US, stack});
+    return finding('service-hangs', {member, service, rpc, seconds: waits.patienceUs / SECOND_US, stack});
   });
   for (const {fiber} of hanging) fiber.cancel();
   return findings;

@@ -6,19 +6,18 @@ import type {Goroutine} from '../../sim/inspection.ts';
 import {goroutinesText, stuckGoroutines} from '../evidence/go-stacks.ts';
 import type {ProcessSite} from './site.ts';
 
-/** etcd gives the transfer of its leadership and each of its servers a request timeout, which is 7 s by default. */
-const PATIENCE_US = 60 * SECOND_US;
-
 /** etcd: HandleInterrupts in pkg/osutil. */
 const handlesSignal = ({createdBy}: Goroutine): boolean => createdBy.name.startsWith('osutil.');
 
-export function* tryShutdown({env, port, members}: ProcessSite, name: string): Fiber<Finding[]> {
+export function* tryShutdown({env, port, members, waits}: ProcessSite, name: string): Fiber<Finding[]> {
+  // etcd gives the transfer of its leadership a request timeout, and then each of its servers.
+  const patienceUs = 2 * waits.patienceUs;
   const member = members.named(name);
   member.hold();
   members.stop(member);
-  yield* select(env, {ended: condition(members.ended, () => !member.isUp), late: after(env.clock, PATIENCE_US)});
+  yield* select(env, {ended: condition(members.ended, () => !member.isUp), late: after(env.clock, patienceUs)});
   if (!member.isUp) return [];
   const goroutines = port.machines?.machine(name).inspector.process?.goroutines();
   const stack = goroutinesText(stuckGoroutines(goroutines, handlesSignal));
-  return [finding('shutdown-hangs', {member: name, seconds: PATIENCE_US / SECOND_US, stack})];
+  return [finding('shutdown-hangs', {member: name, seconds: patienceUs / SECOND_US, stack})];
 }

@@ -8,12 +8,14 @@ import type {Machine} from '../../sim/machine.ts';
 import {awaitVoters, type Site} from '../experiments/reset.ts';
 import type {Nemesis} from '../faults/nemesis.ts';
 import type {Intermediary} from '../intermediary/intermediary.ts';
+import type {Waits} from '../setup/waits.ts';
 
 export interface ProcessSite extends Site {
   readonly nemesis: Nemesis;
   readonly intermediary: Intermediary | undefined;
   /** The global integers that the plan has set in each member. */
   readonly goVariables: Readonly<Record<string, number>> | undefined;
+  readonly waits: Waits;
 }
 
 /** A member, or the client or proxy in between, while one process of it runs. */
@@ -51,8 +53,14 @@ export const processesOf = (site: Parameters<typeof machinesOf>[0]): Examined[] 
     return inspection === undefined ? [] : [{...one, inspection}];
   });
 
-/** etcd's longest timeouts are five minutes, such as those for a header of HTTP and for a simple token. */
-export const LONG_TIME_US = 310 * SECOND_US;
+/** A stall can outlast its fault, and whatever it holds up is not late. */
+export function* awaitStalls(site: ProcessSite): Fiber<void> {
+  const leftUs = Math.max(0, ...processesOf(site).map(({machine}) => machine.held.leftUs()));
+  if (leftUs === 0) return;
+  yield* sleepUs(site.env.clock, leftUs);
+  yield* awaitVoters(site, site.waits.patienceUs);
+}
+
 /** For what one timeout starts, such as the closing of a connection. */
 const AFTER_TIMEOUTS_US = SECOND_US / 2;
 
@@ -60,8 +68,8 @@ const AFTER_TIMEOUTS_US = SECOND_US / 2;
 export function* passLongTime(site: ProcessSite): Fiber<void> {
   const processes = processesOf(site);
   for (const {machine} of processes) machine.pause();
-  yield* sleepUs(site.env.clock, LONG_TIME_US);
+  yield* sleepUs(site.env.clock, site.waits.longTimeUs);
   for (const {machine} of processes.filter(stillRuns)) machine.resume();
   yield* sleepUs(site.env.clock, AFTER_TIMEOUTS_US);
-  yield* awaitVoters(site);
+  yield* awaitVoters(site, site.waits.patienceUs);
 }

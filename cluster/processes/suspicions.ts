@@ -2,49 +2,30 @@
 // says what is usual, so this is generous: only the repetition of the actions decides.
 import type {Fiber} from '../../base/env/fiber.ts';
 import {groupBy} from '../../base/group-by.ts';
-import type {Goroutine} from '../../sim/inspection.ts';
+import type {Opened} from '../../sim/inspection.ts';
 import {isOfEtcd} from '../evidence/go-stacks.ts';
 import type {Action, ActionLog, Period} from './action-log.ts';
-import {gaugesOf, isSurplus} from './holdings.ts';
+import {boundOf, holderOf} from './holders.ts';
+import {gaugesOf, scaleOf} from './holdings.ts';
 import type {Examined, ProcessSite} from './site.ts';
 
-/** These libraries start a few goroutines for each connection, and end them with it. */
-const OF_CONNECTIONS = /^(?:http|http2|transport|grpc|grpcsync|cmux|tcpproxy)\./;
-const servesConnection = (goroutine: Goroutine): boolean =>
-  OF_CONNECTIONS.test(goroutine.createdBy.name) &&
-  goroutine.stack().every(({name}) => !/^v3rpc\.|^etcdserver\.|^grpcproxy\.|^client\./.test(name));
-
-/** A member has these for each peer, and for 30 s after it has sent a snapshot. Neither can be repeated. etcd: sendMergedSnap. */
-const isOfPeer = (goroutine: Goroutine): boolean =>
-  /^(?:rafthttp|probing)\./.test(goroutine.createdBy.name) ||
-  goroutine.stack().some(({name}) => name.includes('.sendMergedSnap'));
-
-/** Its `go` statement is another one after a restart. etcd: StartNode and RestartNode of raft. */
-const runsRaft = ({createdBy}: Goroutine): boolean => createdBy.name.startsWith('raft.');
-
-const isExpected = (goroutine: Goroutine): boolean =>
-  servesConnection(goroutine) || isOfPeer(goroutine) || runsRaft(goroutine);
-
-/** A client starts one of each for its first session, and so does a member for its locks. etcd: lessor.KeepAlive. */
-const keepsLeasesAlive = (goroutine: Goroutine): boolean =>
-  [goroutine.createdBy, ...goroutine.stack()].some(({name}) => name.includes('KeepAlive'));
-
-/** The driver has a client for each member and user. */
-const marksClientWithSession = (goroutine: Goroutine): boolean =>
-  goroutine.stack().some(({name}) => name.endsWith('(*lessor).deadlineLoop'));
-
-/** Of each kind of which it has more than at first, the newest that an action can have created. */
-function goroutineBirths(process: Examined, log: ActionLog): Period[] {
+/** Of each kind of which it has more than at first, and more than their holder explains, the newest that an action can have created. */
+function goroutineBirths(process: Examined, site: ProcessSite, log: ActionLog): Period[] {
   const {inspection} = process;
   const all = (inspection.goroutines() ?? []).filter(isOfEtcd).toSorted((a, b) => b.id - a.id);
-  const sessionCount = Math.max(1, all.filter(marksClientWithSession).length);
+  const scale = scaleOf(process, site);
   return [...groupBy(all, ({createdBy}) => `${createdBy.name}:${createdBy.line}`).values()].flatMap((kind) => {
     const newest = kind.find((one) => log.birthOf(inspection, one) !== undefined);
-    if (newest === undefined || isExpected(newest)) return [];
-    const usual = Math.max(log.usualCountOf(process, newest.createdBy), keepsLeasesAlive(newest) ? sessionCount : 0);
+    if (newest === undefined) return [];
+    const bound = boundOf(holderOf('goroutines', [...newest.stack(), newest.createdBy]), scale);
+    const usual = Math.max(log.usualCountOf(process, newest.createdBy), bound);
     return kind.length > usual ? (log.birthOf(inspection, newest) ?? []) : [];
   });
 }
+
+/** A member has each of its files open once. */
+const isSurplus = (file: Opened, all: readonly Opened[]): boolean =>
+  file.isOrphan || all.some((other) => other !== file && other.kind === 'file' && other.name === file.name);
 
 function descriptorBirths({inspection}: Examined, log: ActionLog): Period[] {
   const opened = inspection.opened();
@@ -65,7 +46,7 @@ const usesStream = (action: Action): boolean => 'calls' in action && action.call
 const ACTIONS_FOR_GAUGE = 3;
 
 export function* suspicionOf(process: Examined, site: ProcessSite, log: ActionLog): Fiber<Suspicion> {
-  const ofResources = [...goroutineBirths(process, log), ...descriptorBirths(process, log)].flatMap((period) =>
+  const ofResources = [...goroutineBirths(process, site, log), ...descriptorBirths(process, log)].flatMap((period) =>
     log.during(period),
   );
   const gauges = yield* gaugesOf(process, site);

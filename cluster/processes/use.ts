@@ -1,25 +1,20 @@
 // cluster/processes/use.ts: calls to a member of a healthy cluster, which are repeated until they are answered.
 import type {Env} from '../../base/env/env.ts';
 import {after, type Fiber, select, sleepUs, until} from '../../base/env/fiber.ts';
-import {SECOND_US} from '../../base/time-units.ts';
 import type {RpcError} from '../../server-core/rpctypes/error.ts';
 import * as errors from '../../server-core/rpctypes/errors.ts';
 import {PAGES_PORT} from '../../server-core/server/listeners.ts';
 import type {Fields} from '../generator/bindings.ts';
 import type {ProcessSite} from './site.ts';
 
-/** Enough for several elections, and for each of etcd's own timeouts. */
-export const PATIENCE_US = 30 * SECOND_US;
-/** A call must still be open when the patience ends, so that its goroutine can be seen. */
-export const CALL_US = 2 * PATIENCE_US;
 export const RETRY_US = 200_000;
 /** Any other error is a decision of the service, such as a full quota. */
 const WITHOUT_ANSWER: readonly string[] = ['Unavailable', 'DeadlineExceeded', 'Canceled', 'Unknown'];
 
-/** Lock and Election pass on the errors of their own requests with the code Unknown. */
+/** Lock and Election pass on the errors of their own requests with the code Unknown, and some methods forget to map one. */
 const DECISIONS = new Set(
   Object.values(errors).flatMap((one) =>
-    typeof one === 'object' && !WITHOUT_ANSWER.includes(one.code) ? one.message : [],
+    typeof one === 'object' && !WITHOUT_ANSWER.includes(one.code) ? [one.message, errors.asOwn(one).message] : [],
   ),
 );
 
@@ -28,10 +23,10 @@ export const isWithoutAnswer = ({code, message}: RpcError): boolean =>
 
 /** Waits for all these fibers at once, and returns those that still run when the patience ends. */
 export function* unfinishedAmong<One extends {readonly fiber: ReturnType<Env['spawn']>}>(
-  env: Env,
+  {env, waits}: ProcessSite,
   started: readonly One[],
 ): Fiber<One[]> {
-  const late = after(env.clock, PATIENCE_US);
+  const late = after(env.clock, waits.patienceUs);
   for (const {fiber} of started) yield* select(env, {ended: fiber.ended, late});
   return started.filter(({fiber}) => !fiber.ended.ready());
 }

@@ -9,7 +9,7 @@ import {type Fields, textOf} from '../generator/bindings.ts';
 import type {CallOf} from '../requests/request-schema.ts';
 import type {Answer} from '../requests/requester.ts';
 import type {ProcessSite} from './site.ts';
-import {isWithoutAnswer, PATIENCE_US, RETRY_US} from './use.ts';
+import {isWithoutAnswer, RETRY_US} from './use.ts';
 
 const KEY = 'etcdsim/quorum';
 /** A member that answers by itself has done so by then. */
@@ -68,8 +68,8 @@ function* firstWrong(
 }
 
 /** Undefined: the member rejects the question, as it does when the token has expired. */
-function* namesLeader({env, requester}: ProcessSite, member: string): Fiber<boolean | undefined> {
-  const late = after(env.clock, PATIENCE_US);
+function* namesLeader({env, requester, waits}: ProcessSite, member: string): Fiber<boolean | undefined> {
+  const late = after(env.clock, waits.patienceUs);
   for (;;) {
     yield* sleepUs(env.clock, RETRY_US);
     const status = (yield* requester.answer(call('Maintenance/Status'), member, false)).fields?.();
@@ -81,14 +81,14 @@ function* namesLeader({env, requester}: ProcessSite, member: string): Fiber<bool
 
 /** The cluster must have another voter. The others stay paused. Undefined: it could not be tried. */
 export function* wrongWithoutQuorum(site: ProcessSite, member: string): Fiber<Finding[] | undefined> {
-  const {members} = site;
+  const {members, waits} = site;
   for (const other of members.everyone) if (other.isUp && other.name !== member) members.pause(other.name);
   const hasLeader = yield* namesLeader(site, member);
   if (hasLeader === undefined) return undefined;
   if (hasLeader) return [finding('answered-without-quorum', {member, call: 'a Status that names a leader'})];
   const calls = callsThatNeedQuorum(members.specOf(member).release);
   const answered = yield* firstWrong(site, member, {calls, timeoutUs: ANSWER_US}, hasSucceeded);
-  const unanswered = yield* firstWrong(site, member, {calls: LOCAL_CALLS, timeoutUs: PATIENCE_US}, isUnanswered);
+  const unanswered = yield* firstWrong(site, member, {calls: LOCAL_CALLS, timeoutUs: waits.patienceUs}, isUnanswered);
   return [
     ...(answered === undefined ? [] : [finding('answered-without-quorum', {member, call: answered})]),
     ...(unanswered === undefined ? [] : [finding('waits-for-quorum', {member, call: unanswered})]),

@@ -33,7 +33,7 @@ export interface PlannedRequestsOptions extends Pick<RequesterOptions, 'rude' | 
   readonly members: Members;
   readonly intermediary?: Intermediary | undefined;
   /** Is told when a member begins to get the calls of a group, and returns what is told when they have been sent. */
-  readonly onGroup?: ((calls: readonly PlannedCall[], member: string) => () => void) | undefined;
+  readonly onGroup?: ((group: RequestGroup, member: string) => () => void) | undefined;
   readonly timeoutUs: number;
   readonly isHealed: () => boolean;
   readonly isOver: () => boolean;
@@ -110,8 +110,9 @@ export class PlannedRequests {
     for (;;) env.spawn('group', must(yield* until(this.due.receive), 'it is never closed')(requester, env));
   }
 
-  private *send(requester: Requester, {calls, roams}: RequestGroup, member: string): Fiber<void> {
-    const ended = this.options.onGroup?.(calls, member);
+  private *send(requester: Requester, group: RequestGroup, member: string): Fiber<void> {
+    const {calls, roams} = group;
+    const ended = this.options.onGroup?.(group, member);
     yield* roams === undefined ? this.sendTo(requester, calls, member) : this.roam(requester, calls, member);
     ended?.();
   }

@@ -80,6 +80,8 @@ export const requestGroupSchema = z.strictObject({
   target: targetSchema,
   /** Only the first call goes to the target, and each later one to the next member, as behind a load balancer. */
   roams: z.literal(true).optional(),
+  /** With `checksProcesses`: the calls are repeated after the run to look for leaks of memory, also at a member that is cut off from its peers. */
+  measuresMemory: z.enum(['healthy', 'cut-off']).optional(),
   /** Each is sent when the one before it has ended. */
   calls: z.array(callSchema).max(LIMITS.planRequests.value),
 });

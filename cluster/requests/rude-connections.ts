@@ -1,5 +1,6 @@
 // cluster/requests/rude-connections.ts: the listed connections that send plain bytes to a listener of a member: nothing, half a
 // request, or one that is malformed or far too large. The member need not answer, but it must keep to its limits.
+import {must} from '../../base/assert.ts';
 import {toBytes} from '../../base/byte-string.ts';
 import type {Env} from '../../base/env/env.ts';
 import {after, type Fiber, select, sleepUs, until} from '../../base/env/fiber.ts';
@@ -7,6 +8,9 @@ import {type Connection, NetworkError} from '../../base/env/network.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import {noteOf} from '../../history/notes.ts';
+import {isOn} from '../../server-core/release/ledger/change.ts';
+import {HTTP_CHANGES} from '../../server-core/release/ledger/http.ts';
+import {LEASE_CHANGES} from '../../server-core/release/ledger/lease.ts';
 import {LISTENER_PORTS} from '../../server-core/server/listeners.ts';
 import type {Inspection} from '../../sim/inspection.ts';
 import type {ClusterPort} from '../port.ts';
@@ -24,8 +28,6 @@ const SEND_US = SECOND_US;
 const READ_US = 8_000;
 /** A member may read so many times its limit of one request, and take so much more memory for it. */
 const LIMIT_MULTIPLE = 8;
-/** The routes that etcd limits: gRPC by --max-request-bytes, and those for leases since #22132. */
-const HAS_LIMIT = /^(?:HTTP\/2|\/leases(?:\/internal)?)$/;
 /** What happens to a member within this time is put down to a connection. */
 const EFFECT_US = SECOND_US / 2;
 
@@ -42,6 +44,7 @@ export type Identities = Readonly<Record<string, string>>;
 
 interface Waiting {
   readonly member: string;
+  readonly release: string;
   readonly listener: string;
   readonly part: Unfinished;
   readonly connection: Connection;
@@ -49,7 +52,15 @@ interface Waiting {
 }
 
 /** No fix has given a timeout to the listener for metrics, or to a connection that has not shown its protocol. */
-const hasTimeout = ({part, listener}: Waiting): boolean => part !== 'nothing' && listener !== 'metrics';
+function hasTimeout({part, listener, release}: Waiting): boolean {
+  if (part === 'nothing' || listener === 'metrics') return false;
+  // etcd: ReadTimeout in servePeers, which is older than the other timeouts.
+  return (listener === 'peer' && part === 'a header of HTTP') || isOn(HTTP_CHANGES.limitsHeaderTime, release);
+}
+
+/** gRPC has --max-request-bytes. */
+const hasLimit = (route: string, release: string): boolean =>
+  route === 'HTTP/2' || (/^\/leases(?:\/internal)?$/.test(route) && isOn(LEASE_CHANGES.limitsPeerRequests, release));
 
 export class RudeConnections {
   private readonly scene: RudeScene;
@@ -86,6 +97,10 @@ export class RudeConnections {
     });
   }
 
+  private releaseOf(member: string): string {
+    return must(this.scene.port.recorder.releaseOf(member), 'it has a process');
+  }
+
   private processOf(member: string): Inspection | undefined {
     return this.scene.port.machines?.machine(member).inspector.process;
   }
@@ -106,7 +121,8 @@ export class RudeConnections {
     const part = unfinishedPartOf(call);
     if (call.then === 'close') connection.close();
     else if (call.then === 'reset') connection.reset();
-    else if (part !== undefined) this.waiting.push({member, listener: call.listener, part, connection, process});
+    else if (part !== undefined)
+      this.waiting.push({member, release: this.releaseOf(member), listener: call.listener, part, connection, process});
     return true;
   }
 
@@ -150,7 +166,7 @@ export class RudeConnections {
     const {port, requestBytesMax: limitBytes} = this.scene;
     if (Math.min(sentBytes, grownBytes) <= LIMIT_MULTIPLE * limitBytes) return;
     const facts = {member, listener: call.listener, route: routeOf(call), sentBytes, grownBytes, limitBytes};
-    const rule = HAS_LIMIT.test(facts.route) ? 'request-kept-in-memory' : 'request-without-limit';
+    const rule = hasLimit(facts.route, this.releaseOf(member)) ? 'request-kept-in-memory' : 'request-without-limit';
     port.recorder.report(finding(rule, {...facts, ...port.place()}));
   }
 }

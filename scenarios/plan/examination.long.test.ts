@@ -49,6 +49,7 @@ const ENABLE_AUTH = [
   call('Auth/Authenticate', {name: 'root', password: 'pw'}),
 ];
 const HALF_HEADER = connect('client', ['GET /health HTTP/1.1\r\nHost: localhost\r\n']);
+const IDLE = {examination: {awaitsTasks: true, awaitsIdleConnections: true}};
 const HUGE = 16 * 2 ** 20;
 const hugePost = (listener, path, beginning = '') =>
   connect(listener, [
@@ -83,11 +84,35 @@ describe.runIf(Object.values(FOLDERS).every(Boolean))('the checks of processes',
     expect(rulesOf(run('3.5.16', [], {requests, faults}).findings)).toContain('goroutines-leak');
   });
 
-  test('find a connection without a timeout, and a body without a limit, in one run (#22128, #22132)', () => {
-    const {findings} = run('3.5.16', [HALF_HEADER, hugePost('peer', '/leases')]);
+  test('only warn of a timeout and a limit that came with a later release (#22128, #22132)', () => {
+    const {verdict, warnings} = run('3.5.16', [HALF_HEADER, hugePost('peer', '/leases')], IDLE);
+    expect([verdict, rulesOf(warnings).sort()]).toEqual(['ok', ['idle-connection-kept', 'request-without-limit']]);
+  });
+
+  test('find that a release which has promised them lacks them, in one run', () => {
+    const [build] = Object.values(findBuilds([{path: FOLDERS['3.5.16'], place: '3.5.16'}]));
+    const plan = planOf('3.5.33', [HALF_HEADER, hugePost('peer', '/leases')]);
+    const {findings} = runStored(plan, {seed: 1, engine: onBuilds({'3.5.33': build})});
     expect(rulesOf(findings).sort()).toEqual(['half-request-kept', 'request-kept-in-memory']);
     const ofPeers = findings.filter(({message}) => message.endsWith('etcd trusts its peers'));
     expect(rulesOf(ofPeers)).toEqual(['request-kept-in-memory']);
+  });
+
+  test('wait for a member that has a long election timeout', () => {
+    const cluster = {release: '3.7.5', memberCount: 3, tickMs: 3_000, electionTicks: 10};
+    const parts = {cluster, livenessUs: 300 * SECOND, examination: {awaitsTasks: false}};
+    const record = run('3.7.5', [], parts);
+    expect(rulesOf(record.findings)).toEqual([]);
+    for (const name of ['processes', 'duties']) expect(leftOutIn(record)).not.toContain(name);
+  });
+
+  test('wait for a stall that outlasts its fault', () => {
+    const stall = {name: 'lease.(*lessor).revokeExpiredLeases', how: 'stall', afterHits: 1, delayUs: 40 * SECOND};
+    const faults = [{kind: 'function', ...stall, oneIn: 1, pick: 0, atUs: SECOND, durationUs: SECOND, target: M1}];
+    const record = run('3.7.5', [], {faults, examination: {awaitsTasks: true}});
+    expect(record.timeline.some(({about}) => about?.kind === 'function-hit')).toBe(true);
+    expect(rulesOf(record.findings)).toEqual([]);
+    for (const name of ['processes', 'duties']) expect(leftOutIn(record)).not.toContain(name);
   });
 
   test('only warn of a limit that etcd has never promised (#21651)', () => {

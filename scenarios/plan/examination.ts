@@ -9,6 +9,7 @@ import {type LeftOutName, leftOutOf} from '../../history/left-out.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {withoutAccepted} from '../../history/verdict.ts';
 import type {Plan} from './plan.ts';
+import {waitsOf} from './waits.ts';
 
 /** etcd: DefaultMaxRequestBytes. */
 const DEFAULT_REQUEST_BYTES_MAX = 1.5 * 2 ** 20;
@@ -17,14 +18,16 @@ const DEFAULT_REQUEST_BYTES_MAX = 1.5 * 2 ** 20;
 export const requestBytesMaxOf = ({cluster}: Plan): number =>
   Math.max(DEFAULT_REQUEST_BYTES_MAX, Number({...cluster.flags, ...cluster.binaryFlags}['max-request-bytes']) || 0);
 
-type Parts = Omit<ProcessScene, 'port' | 'rude' | 'goVariables'> & {readonly rude: ProcessScene['rude'] | undefined};
+type Parts = Omit<ProcessScene, 'port' | 'rude' | 'goVariables' | 'waits' | 'choices'> & {
+  readonly rude: ProcessScene['rude'] | undefined;
+};
 
 /** Undefined: the plan does not ask for them, or these members cannot have them, which the record then says. */
 export function processChecksOf(plan: Plan, port: ClusterPort, {rude, ...parts}: Parts): ProcessChecks | undefined {
   if (plan.checksProcesses !== true) return undefined;
   const {goVariables} = plan.cluster;
   if (port instanceof SimulatedCluster && rude !== undefined)
-    return new ProcessChecks({...parts, port, rude, goVariables});
+    return new ProcessChecks({...parts, port, rude, goVariables, waits: waitsOf(plan), choices: plan.examination});
   port.recorder.leftOut.add('processes');
   return undefined;
 }

@@ -93,7 +93,7 @@ function roundTripUsMax({world}: Pick<Plan, 'world'>): number {
 const fsyncUsMaxOf = ({world}: Pick<Plan, 'world'>): number => world.fsyncUsMin + world.fsyncUsSpread;
 
 /** A write through a follower: three round trips, and an fsync on the leader and on a follower. */
-const enoughForWrites = (plan: Pick<Plan, 'world'>): number => 3 * roundTripUsMax(plan) + 2 * fsyncUsMaxOf(plan);
+export const enoughForWrites = (plan: Pick<Plan, 'world'>): number => 3 * roundTripUsMax(plan) + 2 * fsyncUsMaxOf(plan);
 
 /** Settings that may be too slow for a correct cluster. */
 export interface SlowSettings {

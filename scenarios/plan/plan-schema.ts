@@ -10,6 +10,7 @@ import {experimentsSchema, stepsIn} from '../../cluster/experiments/experiment-s
 import {faultSchema} from '../../cluster/faults/fault-schema.ts';
 import {FILE_ROLES} from '../../cluster/faults/file-roles.ts';
 import {throughSchema} from '../../cluster/intermediary/through-schema.ts';
+import {examinationSchema} from '../../cluster/processes/choices.ts';
 import {requestGroupSchema} from '../../cluster/requests/request-schema.ts';
 import {withCloudConfig} from '../../cluster/setup/cloud-config.ts';
 import {DRAWN_US_MAX, HOUR_US, MEMBERS_MAX, oneIn, TIME_US_MAX, whole} from '../../cluster/setup/limits.ts';
@@ -134,6 +135,9 @@ export const planSchema = z.strictObject({
     .describe(
       'only for --binary: the processes are also checked for leaks, hangs, recovered panics and their limits, most of that after the end of the history',
     ),
+  examination: examinationSchema
+    .optional()
+    .describe('with checksProcesses: which tests follow the history; without it, the seed decides'),
   subset: z
     .array(z.string())
     .optional()

@@ -21,6 +21,7 @@ import {type Mix, Sampler} from './sample.ts';
 import {call, put} from './space/calls.ts';
 import {allowsUsers} from './space/client-packages.ts';
 import {configured, type Wishes} from './space/configuration.ts';
+import {withExamination} from './space/examination.ts';
 import {explore} from './space/explore.ts';
 import {type DrawnFaultKind, FAULTS} from './space/faults.ts';
 import {type IntermediaryScene, withIntermediary} from './space/intermediaries.ts';
@@ -234,5 +235,7 @@ export function generatePlan(base: Plan, mix: ListedMix, frame: Frame, random: R
   const whole = mix.hasIntermediaries === true ? withIntermediary(written, between) : written;
   const flagged = constrained(withFlags(whole, random.below(1_000_000_000), new Set(['cluster.tickMs'])));
   const secured = withTlsForSome(flagged, engine, random.stream('tls'));
-  return mix.hasIntermediaries === true ? withRudeConnections(secured, engine, random.stream('rudeness')) : secured;
+  const rude =
+    mix.hasIntermediaries === true ? withRudeConnections(secured, engine, random.stream('rudeness')) : secured;
+  return withExamination(rude, random.stream('examination'));
 }

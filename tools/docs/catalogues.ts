@@ -4,6 +4,7 @@ import {readdirSync} from 'node:fs';
 import {join} from 'node:path';
 import {must} from '../../base/assert.ts';
 import {PLANTS} from '../../cluster/plants.ts';
+import {HOLDERS} from '../../cluster/processes/holders.ts';
 import {ETCD_CHECKS} from '../../history/findings/checks.ts';
 import type {Case} from '../../library/api/case.ts';
 import {loadCases} from '../../library/file/load-case.ts';
@@ -52,6 +53,14 @@ export async function catalogueSections(): Promise<Sections> {
     'checks-of-clients': checkTable(true),
     'checks-of-members': checkTable(false),
     exemptions: exemptionTable(),
+    holders: tableOf(
+      ['holder', 'bound', 'source'],
+      HOLDERS.map(({what, holds, bound: [count, per], source}) => [
+        what,
+        `${count.toLocaleString('en-US')} ${count === 1 ? holds.slice(0, -1) : holds} per ${per}`,
+        source,
+      ]),
+    ),
     'known-bugs': tableOf(
       ['id', 'what goes wrong', 'releases'],
       [...KNOWN_BUGS].map(([id, bug]) => [code(id), titleCell(id, bug, cases), releasesOf(bug)]),

@@ -22,7 +22,7 @@ const megabytes = (bytes: number): string => `${Number((bytes / 2 ** 20).toFixed
 export const TRUSTED_PEERS = '; this came from the peer port, and etcd trusts its peers';
 const trustOf = ({listener}: OnListener): string => (listener === 'peer' ? TRUSTED_PEERS : '');
 
-/** For a limit that etcd has never promised. */
+/** For a rule whose source promises nothing, such as a limit that the release does not have. */
 const asWarning = <Facts>(plain: Rule<Facts>): Rule<Facts> => ({...plain, independent: 'warning'});
 
 /** `title`: its words, to which the detail is added. */
@@ -58,7 +58,7 @@ export const PROCESS_RULES = {
   'goroutines-leak': leak('Goroutines leak', ({count, place}) => `${more(count, 'goroutine')}, started by ${place}`),
   'connections-leak': leak('Connections leak', ({count, place}) => `${more(count, 'connection')}, opened by ${place}`),
   'files-leak': leak('Open files leak', ({count, place}) => `${more(count, 'file')} open, opened by ${place}`),
-  'memory-leaks': leak('Memory leaks', ({count, place}) => `${more(count, 'byte')}, allocated by ${place}`),
+  'memory-leaks': leak('Memory leaks', ({count, place}) => `${more(count, 'object')}, allocated by ${place}`),
   'gauge-leaks': leak('A gauge never comes back', ({count, place}) => `${count} more in its gauge ${place}`),
   'service-hangs': named(
     rule(
@@ -215,13 +215,15 @@ export const PROCESS_RULES = {
       ({listener}) => `the ${listener} listener`,
     ),
   ),
-  'code-stops-retries': withTitle(
-    rule(
-      'api-documentation',
-      ({member, method, error}: Names<'member' | 'method' | 'error'>) =>
-        `${member} failed ${method} with the code Unknown and "${error}"; the failure passed, but clientv3 repeats such a call only after Unavailable`,
+  'code-stops-retries': asWarning(
+    withTitle(
+      rule(
+        'api-documentation',
+        ({member, method, error}: Names<'member' | 'method' | 'error'>) =>
+          `${member} failed ${method} with the code Unknown and "${error}"; the same request succeeded later, but clientv3 repeats such a call only after Unavailable`,
+      ),
+      ({error}) => ['A passing failure has the code Unknown', error],
     ),
-    ({error}) => ['A passing failure has the code Unknown', error],
   ),
   'field-contradicts-documentation': named(
     rule(

@@ -1,7 +1,8 @@
 // runs/baseline/cost/amounts.ts: what has happened between two readings of the meters.
 
 import type {Reading} from '../../../cluster/experiments/meters.ts';
-import {add, heapChange, isCounted, isSentMessage, type Stack} from '../../../cluster/processes/growth.ts';
+import {add, heapChange} from '../../../cluster/processes/growth.ts';
+import {type Holder, holderOf, type Stack} from '../../../cluster/processes/holders.ts';
 import type {Measure} from '../../../reports/baseline/cost-summary.ts';
 
 export type {Stack};
@@ -28,10 +29,23 @@ export const amountOf = (byStack: ByStack): Amount => ({
   byStack,
 });
 
+const holders = new WeakMap<Stack, Holder | undefined>();
+
+/** The same stacks come with every reading. */
+function holderAt(stack: Stack): Holder | undefined {
+  if (!holders.has(stack)) holders.set(stack, holderOf('objects', stack));
+  return holders.get(stack);
+}
+
+const isCounted = (stack: Stack): boolean => holderAt(stack)?.isByChance !== true;
+
+const countedChange = (from: Reading, to: Reading, amountIn: Parameters<typeof heapChange>[2]): ByStack =>
+  new Map([...heapChange(from.heaps, to.heaps, amountIn)].filter(([stack]) => isCounted(stack)));
+
 /** The work between two readings. */
 export const workBetween = (from: Reading, to: Reading): Cost => ({
-  allocatedBytes: amountOf(heapChange(from.heaps, to.heaps, (count, _, bytes) => count * bytes)),
-  allocatedObjects: amountOf(heapChange(from.heaps, to.heaps, (count) => count)),
+  allocatedBytes: amountOf(countedChange(from, to, (count, _, bytes) => count * bytes)),
+  allocatedObjects: amountOf(countedChange(from, to, (count) => count)),
   syncs: {total: to.syncs - from.syncs},
   writtenBytes: {total: to.writtenBytes - from.writtenBytes},
   messages: {total: to.messages - from.messages},
@@ -63,8 +77,9 @@ export function withoutStacks(cost: Cost, isLeftOut: (stack: Stack) => boolean):
 export const onlyMore = (byStack: ByStack): ByStack => new Map([...byStack].filter(([, amount]) => amount > 0));
 
 export function memoryChange(from: Reading, to: Reading): ByStack {
-  const all = heapChange(from.heaps, to.heaps, (allocated, freed, bytes) => (allocated - freed) * bytes);
-  return new Map([...all].filter(([stack]) => !isSentMessage(stack)));
+  const all = countedChange(from, to, (allocated, freed, bytes) => (allocated - freed) * bytes);
+  // Chance decides which message a connection has sent last.
+  return new Map([...all].filter(([stack]) => holderAt(stack)?.bound[1] !== 'connection'));
 }
 
 /** A goroutine counts as the same one wherever it waits. */

@@ -26,6 +26,9 @@ describe.runIf(path)('the search on a binary', () => {
     const overrides = [buildOverride('3.7.5', findBuilds([{path, place: path}])['3.7.5'])];
     const plans = Array.from({length: 200}, (_, seed) => planOf('search', {seed, overrides}));
     for (const plan of plans) expect(parsePlan(plan).checksProcesses).toBe(true);
+    expect(new Set(plans.map(({examination}) => examination.awaitsTasks))).toEqual(new Set([true, false]));
+    const measured = plans.flatMap(({requests = []}) => requests.flatMap((group) => group.measuresMemory ?? []));
+    expect(new Set(measured)).toEqual(new Set(['healthy', 'cut-off']));
     const drawn = new Set(plans.flatMap(({subset}) => subset));
     for (const name of ['many watches', 'many waiters', 'failing reads', 'blocked log']) expect(drawn).toContain(name);
     const calls = plans.flatMap(({requests = []}) => requests.flatMap((group) => group.calls));
