@@ -13,6 +13,7 @@ import {shellWord} from '../../reports/reproduce.ts';
 import {normalizeRelease} from '../../server-core/release/released.ts';
 import type {UpgradeGiven} from './upgrade-answer.ts';
 import type {Facts} from './upgrade-facts.ts';
+import {requirePatch} from './upgrade-question.ts';
 import {anyReleaseNamed, releaseOfKubeadm} from './upgrade-releases.ts';
 
 export interface FleetInputs {
@@ -50,6 +51,21 @@ const withRelease = (configs: readonly MemberConfig[], release: string | undefin
   return configs.map((config) => (gaps.includes(config) ? {...config, release} : config));
 };
 
+/** The version at the start of an image's tag, such as 3.5 or 3.5.16. */
+const versionInTag = ({image}: MemberConfig): string | undefined =>
+  /:v?(3\.\d+(?:\.\d+)?)[^/]*$/.exec(image?.name ?? '')?.[1];
+
+/** What files suggest that name no release of etcd: the tag of an image with another name, or the version of Kubernetes. */
+function guessFrom(gaps: readonly MemberConfig[]): {readonly release: string; readonly note: string} | undefined {
+  const [release = '', other] = new Set(gaps.map(versionInTag));
+  if (other !== undefined || !/^\d+\.\d+\.\d+$/.test(release) || !isOfEtcd(release)) return releaseOfKubeadm(gaps);
+  return {release, note: `The tag of ${gaps[0]?.image?.name} was taken as the release of etcd.`};
+}
+
+/** A tag with only a minor release leaves the patch open, but nothing else. */
+const fitsTag = (config: MemberConfig, release: string): boolean =>
+  `${normalizeRelease(release)}.`.startsWith(versionInTag(config)?.concat('.') ?? '');
+
 class Inputs {
   readonly notes: string[] = [];
   private readonly name: string;
@@ -66,7 +82,8 @@ class Inputs {
   running(files: readonly MemberConfig[]): MemberConfig[] {
     const {name, general, own} = this;
     const configs = shownBy(files);
-    const [gap] = gapsIn(configs);
+    const gaps = gapsIn(configs);
+    const [gap] = gaps;
     if (gap === undefined) {
       const releases = distinctReleases(configs);
       if (own.from !== undefined && !releases.includes(normalizeRelease(own.from)))
@@ -75,14 +92,16 @@ class Inputs {
         );
       return configs;
     }
-    const ofKubeadm = own.from === undefined ? releaseOfKubeadm(configs) : undefined;
-    const release = own.from ?? ofKubeadm?.release ?? general.from;
+    const guess = own.from === undefined ? guessFrom(gaps) : undefined;
+    const fitsAll = gaps.every((one) => fitsTag(one, general.from ?? ''));
+    const release = own.from ?? guess?.release ?? (fitsAll ? general.from : undefined);
     if (release === undefined)
       throw new NotExamined(
         `${placeOfRelease(gap)}: the files do not show which release of etcd it runs; add --from ${shellWord(`${name}:RELEASE`, false)}`,
       );
-    this.notes.push(ofKubeadm?.note ?? `The files do not show the release, so --from gave it: ${release}.`);
-    return withRelease(configs, normalizeRelease(release));
+    this.notes.push(guess?.note ?? `The files do not show the release, so --from gave it: ${release}.`);
+    requirePatch(release, '--from');
+    return withRelease(configs, anyReleaseNamed(release, '--from', 'v2-and-v3'));
   }
 
   /** The files after a change. --from says what runs now, so it holds only for an image that the change leaves alone. */
@@ -100,13 +119,13 @@ class Inputs {
     const sources = files.filter((_, at) => gaps.includes(configs[at] as MemberConfig)).map(sourceOf);
     const olds = sources.map((source) => old[oldFiles.findIndex((one) => sourceOf(one) === source)]);
     if (olds.every((one) => one !== undefined)) return withRelease(configs, olds[0]?.release);
-    const ofKubeadm = releaseOfKubeadm(configs);
-    if (ofKubeadm === undefined)
+    const guess = guessFrom(gaps);
+    if (guess === undefined)
       throw new NotExamined(
         `${placeOfRelease(gap)}: the change selects another etcd, and the files do not show its release; put the release into the tag, also beside a digest`,
       );
-    this.notes.push(ofKubeadm.note);
-    return withRelease(configs, ofKubeadm.release);
+    this.notes.push(guess.note);
+    return withRelease(configs, guess.release);
   }
 }
 
@@ -149,7 +168,6 @@ export function fleetInputsOf(
   const move = before && moveOf({before, after: configs});
   const notes = [
     ...inputs.notes,
-    ...(predecessor === 'new' ? ['The change adds this cluster.'] : []),
     ...(settings.length === 0 ? [] : [`The change adds, removes or alters ${listed(settings)}.`]),
     ...(settings.length === 0 || move !== undefined ? [] : ['The restart for that change was not simulated.']),
   ];

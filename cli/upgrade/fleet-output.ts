@@ -30,8 +30,8 @@ interface Output {
   readonly given: UpgradeGiven;
   readonly page: string | undefined;
   readonly cache: AnswerCache;
-  /** The clusters that only --before has. Undefined: no change is judged. */
-  readonly removed: readonly string[] | undefined;
+  /** The names of the clusters that only --config or only --before has. Undefined: no change is judged. */
+  readonly change: {readonly added: readonly string[]; readonly removed: readonly string[]} | undefined;
 }
 
 type Steps = Pick<FleetRow, 'script'> & Pick<ClusterOnPage, 'firstStep'>;
@@ -103,14 +103,15 @@ function closingLines(
 }
 
 export async function reportFleet(judged: readonly Judged[], output: Output): Promise<void> {
-  const {given, page, removed} = output;
+  const {given, page, change} = output;
   const clusters = judged.map((one, at) => written(one, at, output));
   const rows = clusters.map(({row}): FleetRow => row);
-  const notes =
-    removed === undefined || removed.length === 0 ? [] : [printable(`The change removes ${listed(removed)}.`)];
+  const sentence = (verb: string, names: readonly string[] = []): string[] =>
+    names.length === 0 ? [] : [printable(`The change ${verb} ${listed(names)}.`)];
+  const notes = [...sentence('adds', change?.added), ...sentence('removes', change?.removed)];
   const json = (): string => {
     const all = judged.map(({answer}, at) => ({...rows[at], answer: answer && jsonOf(answer)}));
-    return JSON.stringify({result: resultOfFleet(rows), clusters: all, removed}, undefined, 2);
+    return JSON.stringify({result: resultOfFleet(rows), clusters: all, ...change}, undefined, 2);
   };
   if (page !== undefined) {
     const folder = dirname(page);

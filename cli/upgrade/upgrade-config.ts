@@ -61,7 +61,12 @@ export function clustersGiven(given: ConfigGiven, builds: Builds = []): Configur
 /** Those of --before. A change can add the first cluster, so these files need not have one. Throws InputError. */
 export function clustersBefore(given: ConfigGiven, builds: Builds): ConfiguredCluster[] {
   try {
-    const {configs, unexamined, refusals} = surveyOf(filesAt(given.before ?? []), true, choicesOf(given, builds));
+    const files = filesAt(given.before ?? []);
+    // A command that has failed leaves such a file, and every cluster would then count as new.
+    const blank = files.find(({text}) => text.trim() === '');
+    if (blank !== undefined)
+      throw new InputError(`${blank.path}: is empty; if there was no cluster before, give a file with the line ---`);
+    const {configs, unexamined, refusals} = surveyOf(files, true, choicesOf(given, builds));
     const refusal = refusals.find(({isUnknownForm}) => isUnknownForm);
     if (refusal !== undefined) throw new InputError(refusal.message);
     return clustersOf(configs, unexamined);

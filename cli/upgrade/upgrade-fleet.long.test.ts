@@ -111,6 +111,7 @@ test('--before judges the way from the old release and flags to the new ones', (
     down: [one('3.7.5'), one(NEWEST_36)],
     unsimulated: [one('3.6.11'), one(NEWEST_36, '--max-concurrent-streams=5')],
     moved: [one(NEWEST_36), one(NEWEST_36, '--data-dir=/data/other')],
+    unknown: [one(NEWEST_36), one('3.7.99')],
     same: [one('3.6.11'), one('3.6.11')],
   };
   const side = (at) => fleetOf(Object.fromEntries(Object.entries(changes).map(([name, both]) => [name, both[at]])));
@@ -125,6 +126,7 @@ test('--before judges the way from the old release and flags to the new ones', (
     `down/store 3.7.5 -> ${NEWEST_36} failed downgrade-to-3.6`,
     `unsimulated/store 3.6.11 -> ${NEWEST_36} undecided`,
     `moved/store ${NEWEST_36} failed data-dir-changes`,
+    `unknown/store ${NEWEST_36} -> 3.7.99 undecided`,
     `same/store 3.6.11 -> ${NEWEST_36} no problem found`,
     'digest/store unknown undecided not-examined',
   ]);
@@ -135,6 +137,12 @@ test('--before needs no target, and the base need not have a cluster', () => {
   writeFileSync(join(cwd, 'empty.yaml'), '---\n');
   const result = run(['--config', '-', '--before', 'empty.yaml'], fleetOf({a: '3.5.16'}));
   expect([result.status, ...rowsIn(result)]).toEqual([0, 'a/store 3.5.16 same release']);
+  expect(result.stdout).toContain('The change adds a/store.');
+  writeFileSync(join(cwd, 'empty.yaml'), '');
+  expect(upgrade(FLEET, '--before', 'empty.yaml')).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining('is empty'),
+  });
 });
 
 test('what was not examined gives exit code 3 until it is accepted', () => {
@@ -164,6 +172,16 @@ test('--from only fills gaps, and a fact can be given for one cluster', () => {
   expect(seen).toEqual(['3.6.11 plain 1', `${NEWEST_36}  `, '3.6.17 health 1', '3.6.8 plain 1']);
   expect(stderr).toContain('--from a/store:3.6.17 is not used, because its files name 3.6.11');
   expect(stderr).toContain('--was x/store:…: no cluster has this name');
+}, 300_000);
+
+test('--from does not contradict a tag that has only a minor release, or that belongs to an image of another name', () => {
+  const own = fleetOf({b: '3.6.11'}).replace('coreos/etcd', 'platform/kv');
+  const result = upgrade(fleetOf({a: '3.5'}) + own + fleetOf({c: '3.6'}), '--from', NEWEST_36);
+  expect(rowsIn(result)).toEqual([
+    'a/store unknown undecided not-examined',
+    `b/store 3.6.11 -> ${NEWEST_36} no problem found`,
+    `c/store ${NEWEST_36} up to date`,
+  ]);
 }, 300_000);
 
 test('each member is judged with its own settings, in any order of the files', () => {

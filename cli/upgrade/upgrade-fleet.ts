@@ -110,7 +110,11 @@ export async function fleetCommand(
     const hasNoTarget = gate.result === 'up-to-date' && fleet.given.to === undefined;
     judged.push({name, asked, answer, gate: hasNoTarget ? {...gate, result: 'same-release'} : gate});
   }
-  await reportFleet(judged, {given, page, cache, removed: pairs?.removed.map(({name}) => name)});
+  const change = pairs && {
+    added: clusters.filter((one) => pairs.predecessors.get(one) === 'new').map(({name}) => name),
+    removed: pairs.removed.map(({name}) => name),
+  };
+  await reportFleet(judged, {given, page, cache, change});
   keeper.warnOfUnused();
   return tellExitCode(conclusionOf(judged));
 }

@@ -251,7 +251,7 @@ function refuseWithData({was, members, history, use}: QuestionGiven): void {
 }
 
 /** For a release that the user chooses, a minor means its newest patch. A cluster has one already, and the answer depends on it. */
-function requirePatch(text: string, option: string): void {
+export function requirePatch(text: string, option: string): void {
   const minor = /^v?(\d+\.\d+)$/.exec(text.trim())?.[1];
   if (minor === undefined || releasesOf(minor).length === 0) return;
   throw new InputError(

@@ -85,7 +85,10 @@ function problemsOfRoute({from, to}: Move): RestartProblem[] {
   ];
   const isDown = compareReleases(releaseOf(to), releaseOf(from)) < 0;
   try {
-    const path = pathThrough([from, to].map((release) => ({release, option: '--before'})));
+    const path = pathThrough(
+      [from, to].map((release) => ({release, option: '--before'})),
+      [from, to],
+    );
     if (path.length > 2)
       return impossible(
         `etcd supports only one minor release at a time, but the change goes from ${from} to ${to}`,

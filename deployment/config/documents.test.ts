@@ -155,5 +155,7 @@ test('a cluster is found before a change by its name, its file or its place, and
     [],
   ]);
   expect(before(other + one, one + other)[0]).toEqual(['t/store#1 t/store#1', 't/store#2 t/store#2']);
+  const [x, y] = ['x', 'y'].map((zone) => etcd(zone, '--initial-cluster=x=http://x.svc:2380,y=http://y.svc:2380'));
+  expect(before(y + x, x + y)).toEqual([['y/store x/store'], []]);
   expect(before(etcd('t'), one + other)).toEqual([['t/store ambiguous'], []]);
 });

@@ -81,7 +81,8 @@ function describesCluster({tree, node, kind}: KubernetesObject): boolean {
   if (kind === 'ConfigMap') return tree.at(node, 'data', 'ClusterConfiguration') !== undefined;
   const group = tree.text(node, 'apiVersion') ?? '';
   const isControlPlane = group.startsWith('controlplane.cluster.x-k8s.io/') && !kind.includes('Managed');
-  if (namesEtcd(kind) || isControlPlane) return true;
+  const isOfOperator = group.includes('etcd') && !AROUND_ETCD.test(kind);
+  if (namesEtcd(kind) || isOfOperator || isControlPlane) return true;
   const isOff = (value: Node | undefined): boolean => tree.text(value, 'enabled') === 'false';
   const isOfClient = (value: Node | undefined): boolean => tree.pairs(value).some(({key}) => OF_CLIENT.test(key));
   return tree

@@ -51,8 +51,15 @@ export function pairsOf(after: readonly ConfiguredCluster[], before: readonly Co
   const [news, olds] = [groupBy(after, ({label}) => label), groupBy(before, ({label}) => label)];
   const labels = new Set([...news.keys(), ...olds.keys()]);
   const all = [...labels].map((label) => pairsAmong(news.get(label) ?? [], olds.get(label) ?? []));
-  return {
-    predecessors: new Map(all.flatMap(({predecessors}) => [...predecessors])),
-    removed: all.flatMap(({removed}) => removed),
-  };
+  const predecessors = new Map(all.flatMap((pairs) => [...pairs.predecessors]));
+  const removed = new Set(all.flatMap((pairs) => pairs.removed));
+  // A cluster of several workloads has the name of the first one, which a change of their order replaces.
+  for (const cluster of after.filter((one) => predecessors.get(one) === 'new')) {
+    const ties = new Set(cluster.configs.flatMap(tiesOf));
+    const old = [...removed].find(({configs}) => configs.flatMap(tiesOf).some((tie) => ties.has(tie)));
+    if (old === undefined) continue;
+    predecessors.set(cluster, old);
+    removed.delete(old);
+  }
+  return {predecessors, removed: [...removed]};
 }

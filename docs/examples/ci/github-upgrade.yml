@@ -42,7 +42,7 @@ jobs:
           key: etcdsim-answers-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: etcdsim-answers-
       - run: |
-          render() { bash -e -o pipefail -c "$RENDER"; }
+          render() { echo ---; bash -e -o pipefail -c "$RENDER"; }
           render >rendered.yaml
           if [ -n "$GITHUB_BASE_REF" ]; then
             git config --global --add safe.directory "$PWD"
