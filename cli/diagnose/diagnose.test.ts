@@ -37,6 +37,8 @@ const START = json('info', 'starting an etcd server', {'etcd-version': '3.5.16'}
 const USUAL = json('warn', 'lost TCP streaming connection with remote peer', {error: 'EOF'});
 const FATAL = json('fatal', 'discovery failed', {error: 'member 8e9e05c52164694d has already been bootstrapped'});
 const LOG = `${START}\n${USUAL}\n${FATAL}\n`;
+const LINES = [START, USUAL, FATAL];
+const NEWEST_FIRST = LINES.map((line, at) => line.replace('00Z', `0${at}Z`)).toReversed();
 const eachLine = (change) => LOG.replace(/.+/g, change);
 
 test.each([
@@ -44,6 +46,10 @@ test.each([
   ['through journalctl', eachLine((line) => `Jan 01 00:00:00 node etcd[7]: ${line}`)],
   ['through Compose, in colour', eachLine((line) => `\x1b[36metcd-1  |\x1b[0m ${line}`)],
   ["in Docker's JSON", eachLine((line) => JSON.stringify({log: `${line}\n`, stream: 'stderr'}))],
+  ["in a collector's array", JSON.stringify(LINES.map((message) => ({host: 'a', message})))],
+  ["in one string of a collector's JSON", JSON.stringify({log: LOG})],
+  ['as a collector has parsed it', JSON.stringify({entries: LINES.map((line) => ({jsonPayload: JSON.parse(line)}))})],
+  ["in Loki's JSON, the newest first", JSON.stringify({values: NEWEST_FIRST.map((line) => ['1', line])}, undefined, 2)],
   ['cut off', LOG.slice(10, -2)],
   ['with the line ends of Windows, in UTF-16', Buffer.from(`\ufeff${LOG.replaceAll('\n', '\r\n')}`, 'utf16le')],
   ['gzipped', gzipSync(LOG)],
@@ -85,6 +91,34 @@ test.each([
   const {stories, causes} = await diagnosed(ofLines(start, exit, first, start));
   expect(stories[0].processes[0].end.text).toBe(words);
   expect(causes.flatMap(({lines}) => lines.map(({text}) => text))).toContain(exit);
+});
+
+const [OLD_URL, NEW_URL] = ['http://192.0.2.1:2380', 'http://192.0.2.9:2380'];
+const listedAs = (verb, prefix, url) =>
+  json('info', `${verb} member`, {'local-member-id': 'a1', [`${prefix}-id`]: 'a1', [`${prefix}-urls`]: [url]});
+const MOVED = [
+  json('info', 'starting an etcd server', {'etcd-version': '3.5.16', 'initial-advertise-peer-urls': [NEW_URL]}),
+  listedAs('recovered/added', 'recovered-remote-peer', OLD_URL),
+];
+const MOVED_ON_3_4 = [
+  'etcdmain: etcd Version: 3.4.23',
+  `embed: initial advertise peer URLs = ${NEW_URL}`,
+  'etcdserver: restarting member a1 in cluster c1 at commit index 7',
+  `etcdserver/membership: added member a1 [${OLD_URL}] to cluster c1`,
+].map((words) => `2026-01-01 00:00:00.000001 I | ${words}`);
+
+test.each([
+  ['another peer URL than in its list', MOVED, ['changed-address']],
+  ['the same on 3.4', MOVED_ON_3_4, ['changed-address']],
+  ['a list that was corrected', [MOVED, listedAs('updated', 'updated-remote-peer', NEW_URL)], []],
+  ['a quorum all the same', [MOVED, READY], []],
+])('a member that starts with %s', async (_, lines, ids) => {
+  expect(await idsFor(ofLines(...lines))).toEqual(ids);
+});
+
+test('the advice about the v2 API names an etcdutl that reads the WAL', async () => {
+  const text = await printed(['panic: detected disallowed v2 WAL for stage --v2-deprecation=write-only']);
+  expect(text).toMatch(/check\s+v2store`\s+\(3\.5\.32/);
 });
 
 test('each process is told with its end, and a loop is one item', async () => {

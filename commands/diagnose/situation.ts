@@ -8,14 +8,21 @@ import {decidedMinor, minorIn} from '../../deployment/examination/member-release
 import type {ClusterState} from '../../deployment/examination/states/state.ts';
 import {minorsBetween, releasesOf, SIMULATED} from '../../server-core/release/released.ts';
 
-export type Condition = 'diverged' | 'corrupt-alarm' | 'nospace-alarm' | 'skipped-minor' | 'mixed-minors' | 'downgrade';
+export type Condition =
+  | 'diverged'
+  | 'corrupt-alarm'
+  | 'nospace-alarm'
+  | 'skipped-minor'
+  | 'mixed-minors'
+  | 'downgrade'
+  | 'changed-address';
 
 export interface Situation extends Evidence {
   readonly clusterVersion: string | undefined;
   /** Those of the logs, or else all that the known minors allow. Empty: it can be any. */
   readonly possibleReleases: readonly string[];
   /** Each with the line that shows it. */
-  readonly conditions: ReadonlyMap<Condition, {readonly state: ClusterState; readonly line: Sample}>;
+  readonly conditions: ReadonlyMap<Condition, {readonly state: Pick<ClusterState, 'what'>; readonly line: Sample}>;
 }
 
 function conditionOf(state: ClusterState, clusterVersion: string | undefined): Condition | undefined {
@@ -68,7 +75,10 @@ export function situationOf(
     return condition === undefined ? [] : [[condition, {state, line: lineOf(state, evidence) ?? inWords}] as const];
   });
   const possibleReleases = possibleReleasesOf(evidence, clusterVersion);
-  return {...evidence, clusterVersion, possibleReleases, conditions: new Map(conditions)};
+  const moves = evidence.members
+    .flatMap(({name, address}) => address.moveOf(name) ?? [])
+    .map(({what, line}) => ['changed-address', {state: {what}, line}] as const);
+  return {...evidence, clusterVersion, possibleReleases, conditions: new Map([...conditions, ...moves.slice(0, 1)])};
 }
 
 /** Of the process that has written the line. Undefined: it can be one of several. */

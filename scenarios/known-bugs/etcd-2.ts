@@ -238,7 +238,7 @@ export const ETCD_2_BUGS = {
     affects:
       'Clusters in which a client has ever written with the v2 API, also if the keys were migrated: `detected disallowed`.',
     workaround: copyFirst(
-      'On 3.5, delete the keys of the v2 API (--enable-v2), start each member once with --snapshot-count=10 and write 15 keys. Check with `etcdutl check v2store` (3.5.18 or newer).',
+      'On 3.5, delete the keys of the v2 API (--enable-v2), start each member once with --snapshot-count=10 and write 15 keys. Check with `etcdutl check v2store` (3.5.32 or newer; older ones do not read the WAL).',
     ),
     story: 'The v2 API was removed in 3.6. A member that ignored the keys would hide their loss, so it exits.',
     sources: '#12913 #18994 #20351; etcdserver/bootstrap.go',

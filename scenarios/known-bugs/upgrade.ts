@@ -54,7 +54,7 @@ export const UPGRADE_BUGS = {
     affects:
       'Clusters whose /health was requested over HTTP on 3.4, by a kubelet or a load balancer, and that are upgraded to 3.6 within 100,000 log entries: `detected disallowed v2 WAL`.',
     workaround:
-      'Use 3.4.29 or newer before 3.5. On 3.5, check with `etcdutl check v2store` (3.5.18 or newer), and start each member once with a small --snapshot-count.',
+      'Use 3.4.29 or newer before 3.5. On 3.5, check with `etcdutl check v2store` (3.5.32 or newer; older ones do not read the WAL), and start each member once with a small --snapshot-count.',
     story: 'The probe read the v2 store, which leaves an entry in the log that 3.6 does not accept.',
     sources: '#17009 #20870 #21849; etcdhttp/metrics.go: checkHealth',
     case: 'health-probe-of-3.4-17009',
@@ -65,7 +65,7 @@ export const UPGRADE_BUGS = {
     affects:
       'Clusters with --enable-v2 whose /health was requested on the client port since their last raft snapshot, even if they have no v2 keys. 3.6 exits with `detected disallowed v2 WAL`.',
     workaround:
-      'On 3.5, restart each member without --enable-v2 and with a small --snapshot-count, write some keys, and check with `etcdutl check v2store` (3.5.18 or newer). A snapshot alone does not help while probes run.',
+      'On 3.5, restart each member without --enable-v2 and with a small --snapshot-count, write some keys, and check with `etcdutl check v2store` (3.5.32 or newer; older ones do not read the WAL). A snapshot alone does not help while probes run.',
     story: 'With the v2 API, the probe reads the v2 store. That leaves an entry in the log that 3.6 does not accept.',
     sources: '#20809 #20870 #21849; etcdhttp/health.go: HandleHealthForV2',
     case: 'health-probe-with-v2-api-20809',

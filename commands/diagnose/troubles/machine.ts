@@ -149,12 +149,13 @@ export const MACHINE_TROUBLES = {
   'changed-address': {
     title: 'The address or the name of this machine differs from the one in the member list',
     check:
-      'The message of k3s or RKE2 has both: compare "Found" with "expect". DHCP, a second interface or a new container has changed it.',
+      'Compare --initial-advertise-peer-urls with the URL of that member in the log, or in the message of k3s or RKE2 "Found" with "expect". DHCP, a second interface or a new container has changed it.',
     remedy: copyFirst(
-      'Best, give the machine its old address back, and fix it with --node-ip. Otherwise, with a quorum, correct the peer URL with `etcdctl member update`. On a single server, start k3s or RKE2 once with --cluster-reset, which keeps the keys.',
+      'Best, give the machine its old address back, in k3s or RKE2 with --node-ip. Otherwise, with a quorum, correct the peer URL with `etcdctl member update`. Without one, `etcdsim recover DIRS… --config FILE` has the steps, if you give it the new configuration of each member. On a single server, start k3s or RKE2 once with --cluster-reset, which keeps the keys.',
     ),
     // k3s: pkg/etcd/etcd.go, with and without its typing error. k3d-io/k3d#262.
     reported: {decisive: ['not a member of the etcd cluster']},
-    leadsTo: ['no-quorum', 'no-answer', 'listen-address', 'certificate-names'],
+    shownBy: ['changed-address'],
+    leadsTo: ['no-quorum', 'no-answer', 'unreachable-peer', 'nothing-listens', 'listen-address', 'certificate-names'],
   },
 } satisfies Troubles;

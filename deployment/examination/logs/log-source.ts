@@ -5,6 +5,7 @@ import {constants, createGunzip} from 'node:zlib';
 import {reasonOf} from '../../../base/host/file-failure.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {type FileFormat, formatOfHead} from '../../files/file-format.ts';
+import {withoutCollector} from './collected.ts';
 
 export interface LogSource {
   readonly name: string;
@@ -76,7 +77,7 @@ async function* decoded(chunks: ReturnType<LogSource['open']>, name: string): As
 /** Throws InputError. */
 export async function* bytesOfLog({name, open}: LogSource): AsyncGenerator<Buffer> {
   try {
-    yield* decoded(open(), name);
+    yield* withoutCollector(decoded(open(), name));
   } catch (error) {
     const {code} = error as NodeJS.ErrnoException;
     if (error instanceof InputError || code === undefined) throw error;

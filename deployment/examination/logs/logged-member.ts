@@ -2,6 +2,7 @@
 import type {LogFacts} from '../log-facts.ts';
 import {fieldOf, type Sample} from './entry.ts';
 import {type Event, START_PHRASES} from './events.ts';
+import {ADDRESS_PHRASES, PeerAddress} from './peer-address.ts';
 import {clusterVersionIn, hasPatch, highestOf, releaseIn} from './versions.ts';
 
 /** etcd: etcdserver/corrupt.go. */
@@ -12,7 +13,13 @@ const HASH_MISMATCHES = [
 ];
 const ALARMS = ['', 'nospace ', 'corrupt '].flatMap((name) => [`alarm ${name}raised`, `alarm ${name}disarmed`]);
 
-export const STATE_PHRASES = [...HASH_MISMATCHES, ...ALARMS, 'compaction:<revision', 'compaction:{revision'];
+export const STATE_PHRASES = [
+  ...HASH_MISMATCHES,
+  ...ALARMS,
+  ...ADDRESS_PHRASES,
+  'compaction:<revision',
+  'compaction:{revision',
+];
 
 const FAILED_COMPACTION = /failed to apply request.*compaction: ?[<{]revision: ?(\d+).*is a future revision/;
 /** An operator can mistype a revision, and try again. A compactor that reads it from another member fails each time. */
@@ -27,6 +34,8 @@ export class LoggedMember {
   clusterVersion: string | undefined;
   readonly alarms = new Set<string>();
   hashMismatch: Sample | undefined;
+  /** Of its last start. */
+  address = new PeerAddress();
   /** The first ones that have failed for a future revision, each with a higher one. */
   readonly failedCompactions: {readonly revision: number; readonly line: Sample}[] = [];
   /** A start replays earlier cluster versions too, so the highest since then is the present one. */
@@ -43,7 +52,9 @@ export class LoggedMember {
     if (has(START_PHRASES)) {
       this.name = fieldOf(text, 'name') ?? this.name;
       this.versionSinceStart = undefined;
+      this.address = new PeerAddress();
     }
+    if (has(ADDRESS_PHRASES)) this.address.note(text, () => lineAround('member'));
     const release = releaseIn(entry);
     if (release !== undefined && release !== this.release && (this.release === undefined || hasPatch(release))) {
       this.release = release;
