@@ -111,7 +111,9 @@ describe('members on one host', () => {
   test('two of three are a quorum, one is not', () => {
     const [a = '', b = ''] = putLocalCluster('t');
     for (const member of run([a, b]).members) expect(member).toMatchObject(served);
-    expect(() => run([a])).toThrow(/^a: its cluster has 3 members; without (b, c|c, b) there is no quorum$/);
+    expect(() => run([a])).toThrow(
+      /^a: its cluster has 3 members; without (b, c|c, b) there is no quorum\. Give .* other members.*data-dir inspect.*etcdsim recover`$/,
+    );
   });
 
   test('one member twice, and members of two clusters', () => {

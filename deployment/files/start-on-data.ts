@@ -63,7 +63,8 @@ function start(port: SimulatedCluster, dir: ImportedDir, all: readonly ImportedD
   if (missing.length * 2 >= members.length) {
     const names = missing.map(({name, id}) => name || id).join(', ');
     throw new InputError(
-      `${self.name}: its cluster has ${members.length} members; without ${names} there is no quorum`,
+      `${self.name}: its cluster has ${members.length} members; without ${names} there is no quorum. ` +
+        'Give the directories of the other members too. To look at this one alone, use `etcdsim data-dir inspect`; if the others are lost, use `etcdsim recover`',
     );
   }
   const {id} = self;
