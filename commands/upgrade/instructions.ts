@@ -5,14 +5,14 @@ import {dataDirInside} from '../../deployment/config/data-place.ts';
 import type {MemberConfig} from '../../deployment/config/member-config.ts';
 import {changesOnRoute} from '../../deployment/config/on-route.ts';
 import {byHand, prose} from '../../deployment/plan/lines.ts';
-import {linesOf} from '../../deployment/plan/manager.ts';
+import {afterStart, linesOf} from '../../deployment/plan/manager.ts';
 import {COPY_IF_BROKEN} from '../../deployment/plan/recover-first.ts';
 import type {Runbook} from '../../deployment/plan/runbook.ts';
 import type {Site} from '../../deployment/plan/site.ts';
 import type {ClusterStep, EachMember, MemberStep, Move, Precaution, Section} from '../../deployment/steps/steps.ts';
 import type {PlanLine} from '../../reports/upgrade/upgrade-page.ts';
 import {isSince, minorOf, versionOf} from '../../server-core/release/release.ts';
-import {clusterCommands, comparison, listCheck, releaseCheck} from './plan/cluster-commands.ts';
+import {clusterCommands, comparison, listCheck, releaseCheck, restartCheck} from './plan/cluster-commands.ts';
 import {END_TURN, MachineLines} from './plan/machine.ts';
 import {type Draft, type HeadingItem, heading, type Item, numbered, onEach, onOne} from './plan/numbered.ts';
 import {releasesBefore, withReleases} from './plan/releases.ts';
@@ -101,7 +101,8 @@ function draftsOf(sections: readonly Section[], site: Site): Draft[] {
     const isReplaced = replacesMachines(section);
     const rollback = FIRST_SECTION + sections.length + rollbacks.length;
     const members = site.halfWay && at <= sections.indexOf(firstMove(sections)) ? site.halfWay.members : undefined;
-    const context = {site, machine, release: section.release, isReplaced, members};
+    const needsBackup = section.purpose === 'move' && hasPointOfNoReturn(section);
+    const context = {site, machine, release: section.release, isReplaced, members, needsBackup};
     const earlier = machine.files;
     const items = [
       ...(section.purpose === 'move' ? limitLines(section, isReplaced, {rollback, restore}) : []),
@@ -125,10 +126,13 @@ function draftsOf(sections: readonly Section[], site: Site): Draft[] {
   return [...parts, ...[...rollbacks, ...restores].map((draft) => ({...draft, isOptional: true}))];
 }
 
-const turnHeading = (section: Section, {members, isReplaced, release}: Context): HeadingItem => ({
+const turnHeading = (section: Section, {members, isReplaced, release, needsBackup}: Context): HeadingItem => ({
   ...heading('For each member', members),
   due: isReplaced ? {scope: 'replacement'} : {scope: 'turn', release: versionOf(release)},
-  states: hasJob(section) ? [['is_downgrading', minorOf(release)]] : [],
+  states: [
+    ...(hasJob(section) ? [['is_downgrading', minorOf(release)] as const] : []),
+    ...(needsBackup === true ? [['keeps_backup'] as const] : []),
+  ],
 });
 
 function sectionItems(section: Section, context: Context): Item[] {
@@ -237,6 +241,8 @@ interface Context {
   readonly isReplaced: boolean;
   /** Those that still need their turn, if the others have had it before this plan. */
   readonly members?: readonly string[] | undefined;
+  /** The last turn passes a point of no return. */
+  readonly needsBackup?: boolean;
 }
 
 /** The comparison of a member's state only reads, so it is no step of the simulation. */
@@ -247,14 +253,20 @@ function turnItems({steps, order}: EachMember, context: Context): Item[] {
   return [...(restarts ? [...inOrder, NOTE_STATE] : []), ...steps.flatMap((step) => memberItems(step, context))];
 }
 
-const endOfTurn = (release: string): Item[] => [END_TURN, {leaves: ['runs_release', versionOf(release)]}];
+const endOfTurn = (release: string, {manager}: Site): Item[] => [
+  ...afterStart(manager),
+  END_TURN,
+  {leaves: ['runs_release', versionOf(release)]},
+];
 
-function memberItems(step: MemberStep | ClusterStep, {machine, release, isReplaced}: Context): Item[] {
+function memberItems(step: MemberStep | ClusterStep, context: Context): Item[] {
+  const {site, machine, release, isReplaced, needsBackup} = context;
+  const backup = needsBackup === true ? [`secure_backup ${minorOf(release)}`] : [];
   switch (step.kind) {
     case 'stop':
     case 'start':
     case 'restart':
-      return machine[step.kind]();
+      return machine[step.kind](['may_restart', ...backup]);
     case 'replace-binary':
       return machine.replaceBinary(step.release);
     case 'change-flags':
@@ -289,10 +301,10 @@ function memberItems(step: MemberStep | ClusterStep, {machine, release, isReplac
       // A new member answers before it has caught up.
       const state = `within 'its state' ${prefix}unharmed ${kind}`;
       return [
-        releaseCheck(release, prefix),
+        isReplaced ? releaseCheck(release, prefix) : restartCheck(release),
         `within 'the member to be healthy' ${prefix}healthy`,
         state,
-        ...(isReplaced ? [] : endOfTurn(release)),
+        ...(isReplaced ? [] : endOfTurn(release, site)),
         ...clusterCommands(step),
       ];
     }
@@ -301,7 +313,7 @@ function memberItems(step: MemberStep | ClusterStep, {machine, release, isReplac
     case 'move-leader':
       return ["within 'another leader' on_new move_leader"];
     case 'remove-member':
-      return ["within 'the removal' on_new remove_old", ...machine.stopForGood()];
+      return [...backup, "within 'the removal' on_new remove_old", ...machine.stopForGood()];
     case 'update-peer-url':
       return ["within 'the update' rewrite_peer_url"];
     default:
@@ -333,10 +345,10 @@ function turnBack(move: Move, changes: readonly PlanLine[], context: Context): I
   const {from} = move;
   const {site, machine, isReplaced} = context;
   // It waits for this member alone, because others can be down until their turn.
-  const checks = [releaseCheck(from), "within 'the member to be healthy' healthy"];
-  if (!isReplaced) return [...machine.returnTo(from, changes), ...checks, ...endOfTurn(from)];
+  const checks = [restartCheck(from), "within 'the member to be healthy' healthy"];
+  if (!isReplaced) return [...machine.returnTo(from, changes), ...checks, ...endOfTurn(from, site)];
   // A removed member never starts again on its data, so the same steps bring another machine.
-  const back = {...context, release: from, machine: new MachineLines(site, from)};
+  const back = {...context, release: from, needsBackup: false, machine: new MachineLines(site, from)};
   return turnOf(move).flatMap((step) => {
     if (step.kind === 'add-member') return [...memberItems({...step, release: from}, back), ...changes];
     return isOfFlags(step) ? [] : memberItems(step, back);

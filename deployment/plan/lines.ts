@@ -29,6 +29,12 @@ export const SHELL_WIDTH = WIDTH - 4;
 /** A command, or its words if it can be too long for a line. */
 export type Command = string | readonly string[];
 
+/** One command that runs `commands` only under that condition. */
+export const onlyIf = (condition: string, ...commands: readonly string[]): string[] => [
+  `if ${condition}; then`,
+  ...commands.map((command, at) => (at < commands.length - 1 ? `${command} &&` : `${command}; fi`)),
+];
+
 /** A command that is continued with backslashes where it is too long. No line ends within one of `words`. */
 export function continued(words: readonly string[], indent = ''): string[] {
   const line = `${indent}${words.join(' ')}`;

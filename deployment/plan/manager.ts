@@ -2,7 +2,7 @@
 // Guarantee: a plan has those of the user's form, or steps by hand, and never those of another form.
 import {posix} from 'node:path';
 import type {PlanLine} from '../../reports/upgrade/upgrade-page.ts';
-import {byHand, shell, word} from './lines.ts';
+import {byHand, type Command, word} from './lines.ts';
 import type {Manager} from './site.ts';
 
 type Of<Kind> = Extract<Manager, {readonly kind: Kind}>;
@@ -16,14 +16,16 @@ export interface ManagerLines {
   readonly inspect?: string | undefined;
   /** What starts a changed member, if no command can. */
   readonly startByHand?: PlanLine;
+  /** For what the manager has stopped together with the member: once that serves again, and once it is gone for good. */
+  readonly dependents?: {readonly start: Command; readonly leave: Command};
   /** What to do by hand. `isStopped`: a step has stopped the member, which is the default. */
   readonly replace: (release: string, isStopped?: boolean) => string;
   /** Keeps the file of a stopped member under that suffix, for a rollback, unless an earlier try has done so. */
-  readonly keep?: (suffix: string) => PlanLine[];
+  readonly keep?: (suffix: string) => Command[];
   /** The same for a running member. */
-  readonly backUp?: (suffix: string) => PlanLine[];
+  readonly backUp?: (suffix: string) => Command[];
   /** Gives a stopped member the file that was kept. */
-  readonly putBack?: (suffix: string) => PlanLine[];
+  readonly putBack?: (suffix: string) => Command[];
   /** Where the member's file is while it is changed, if not at its own path. */
   readonly changedAt?: string;
 }
@@ -42,6 +44,7 @@ const systemd = ({engine, tagVariable}: Of<'systemd'>): ManagerLines => ({
       ? ['Keep the old binary and a copy of the configuration, for a rollback.']
       : [pulls(engine, images, releases), KEEP_CONFIGURATION],
   tools: ['systemctl'],
+  dependents: {start: 'start_dependents', leave: 'name_dependents'},
   inspect: engine && `${engine} image inspect`,
   replace: (release) => {
     if (tagVariable !== undefined) return `set ${tagVariable} to v${release}`;
@@ -57,8 +60,7 @@ function staticPod(manager: Of<'static-pod'>): ManagerLines {
   const [{manifest}, parked] = [manager, parkedPathOf(manager)];
   // The copy of an earlier upgrade can be older than changes that were made since.
   const copy = (suffix: string): string => `${word(`${parked}.${suffix}`)}."$plan"`;
-  const keep = (file: string, suffix: string): PlanLine[] =>
-    [`kept=${copy(suffix)}`, `[ -s "$kept" ] || cp ${word(file)} "$kept"`].map(shell);
+  const keep = (file: string, suffix: string): Command[] => [['keep_copy', word(file), copy(suffix)]];
   return {
     introduction: (images, releases) => [
       `kubelet runs etcd while ${manifest} exists. Keep no copy in that folder: it would run, too.`,
@@ -70,7 +72,7 @@ function staticPod(manager: Of<'static-pod'>): ManagerLines {
     replace: (release, isStopped = true) => `${replaceImage(release)}, in ${isStopped ? parked : manifest}`,
     backUp: (suffix) => keep(manifest, suffix),
     keep: (suffix) => keep(parked, suffix),
-    putBack: (suffix) => [shell(`cp ${copy(suffix)} ${word(parked)}`)],
+    putBack: (suffix) => [['cp', copy(suffix), word(parked)]],
     changedAt: parked,
   };
 }
@@ -78,7 +80,7 @@ function staticPod(manager: Of<'static-pod'>): ManagerLines {
 function compose({file, services}: Of<'compose'>): ManagerLines {
   return {
     introduction: (images, releases) => [
-      `Each member is a service of ${file}: ${services.join(', ')}. Run its steps where the advertised client URLs of all can be reached.`,
+      `Each member is a service of ${file ?? 'a Compose file'}: ${services.join(', ')}. Run its steps where the advertised client URLs of all can be reached.`,
       'If those have the names of services, add the names to /etc/hosts with the addresses of the containers, or use a container in the same network.',
       'Always name the service: without it, `up` restarts all members that have changed at once.',
       'Make each change in the service whose turn it is. A line that the services share changes at the first one.',
@@ -114,6 +116,12 @@ const container = ({engine}: Of<'container'>): ManagerLines => ({
 
 /** No plan is printed for these managers, because none was tried with them. */
 const UNTRIED: ManagerLines = {introduction: () => [], tools: [], replace: replaceImage};
+
+/** The commands that follow once a member that was stopped serves again. */
+export const afterStart = (manager: Manager): Command[] => {
+  const {dependents} = linesOf(manager);
+  return dependents === undefined ? [] : [dependents.start];
+};
 
 export function linesOf(manager: Manager): ManagerLines {
   switch (manager.kind) {

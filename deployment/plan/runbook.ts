@@ -58,7 +58,8 @@ const onlyWords = (parts: readonly Part[]): string[] =>
 /** It has only the functions and variables that its steps use. */
 export function runbookOf(given: Contents, functions: Functions): Runbook {
   const contents = {...given, parts: withOrder(given.parts)};
-  const commands = `begin ${commandsIn(stepsIn(contents.parts))} end`;
+  // The command line of the script needs has_tools.
+  const commands = `has_tools begin ${commandsIn(stepsIn(contents.parts))} end`;
   const all = {...COMMON_FUNCTIONS, ...functions};
   const definitions = functionLines(all, commands);
   const route = routeOf(contents.parts);

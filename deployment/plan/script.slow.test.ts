@@ -107,7 +107,7 @@ describe.runIf(process.platform === 'linux')('the script', () => {
 
   test('shows the functions that a step calls', () => {
     const shown = machine({commands: ['private_folder new', 'can_move_leader']}).run(['show', '2', 'm1']);
-    expect(shown).toMatch(/^ {2}\| private_folder\(\) .*mkdir.*\n {2}\| can_move_leader\(\) \{\n.*etcdctl version/m);
+    expect(shown).toMatch(/^ {2}\| private_folder\(\) .*mkdir.*\n {2}\| can_move_leader\(\) \{\n.*etcdctl version/ms);
   });
 
   test('refuses a second step on the machine while one runs', () => {
@@ -118,9 +118,21 @@ describe.runIf(process.platform === 'linux')('the script', () => {
   });
 
   test('without a cluster, next leads from machine to machine, from wherever it begins', () => {
-    const {run} = machine({due: {scope: 'offline'}, commands: ['echo "works on $name"']});
+    const {cwd, run} = machine({due: {scope: 'offline'}, commands: ['echo "works on $name"']});
     const next = (...words) => run(['next', ...words, 'dir=.', 'by_hand=done']);
-    expect(next('m2')).toMatch(/Step 1 is done on m2.\nNext, on the machine of m1: bash steps.sh next m1 reached=1\n/);
+    expect(next('m2')).toMatch(
+      /Step 1 is done on m2.\nNext, on the machine of m1: bash steps.sh next m1 reached=1\n.*exit 3$/s,
+    );
+    expect(
+      readFileSync(
+        join(
+          cwd,
+          readdirSync(cwd).find((name) => name.endsWith('-m2')),
+          'next',
+        ),
+        'utf8',
+      ),
+    ).toBe('m1\nreached=1\n');
     expect(next('m1', 'reached=1')).toContain('next m2 reached=1\n');
     expect(next('m2', 'reached=1')).toContain(`Next, on the machine of ${ODD}:`);
     // Work by hand is confirmed only after it was shown.
@@ -130,6 +142,18 @@ describe.runIf(process.platform === 'linux')('the script', () => {
     next('m1', 'reached=2');
     expect(next('m1')).toMatch(/works on m1.*All steps are done, on all machines.\nexit 0$/s);
     expect(next('m1', 'reached=7')).toMatch(/STOP: reached=7 is not what next has printed.*exit 1$/s);
+  });
+
+  test.each([
+    ['echo "cp: unrecognized option: version" >&2; exit 1', 'cp'],
+    ['echo "This is not GNU sed version 4.0"', 'sed'],
+    ['echo "BusyBox v1.35.0 multi-call binary."', 'sync'],
+  ])('notices a tool that answers %j', (answer, tool) => {
+    const {cwd, run} = machine({commands: ['PATH=$PWD:$PATH has_gnu_tools']});
+    run(['1', 'm1', 'dir=.']);
+    expect(run(['2', 'm1', 'by_hand=done'])).toMatch(/exit 0$/);
+    writeFileSync(join(cwd, tool), `#!/bin/sh\n${answer}\n`, {mode: 0o755});
+    expect(run(['2', 'm1', 'by_hand=done'])).toContain(`STOP: ${tool} does not run, or is that of BusyBox`);
   });
 
   test('knows the releases of etcdctl that cannot move the leader', () => {

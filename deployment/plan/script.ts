@@ -126,7 +126,8 @@ function argumentLines({variables, members, parts, hasPassword}: Runbook): strin
 function nextLines({next}: Runbook): string[] {
   if (next === undefined)
     return defined('run_next', [
-      `stop 'next does not go back, and cannot follow a member to a new machine.' "For the steps, run: bash $0" || return 2`,
+      `stop 'next does not go back, and cannot follow a member to a new machine.' "For the steps, run: bash $0"`,
+      'exit 2',
     ]);
   return [...next];
 }

@@ -13,7 +13,8 @@ export type Manager =
       readonly tagVariable?: string | undefined;
     }
   | {readonly kind: 'static-pod'; readonly manifest: string}
-  | {readonly kind: 'compose'; readonly file: string; readonly services: readonly string[]}
+  /** Without `file`, its place on the members' machines is not known. */
+  | {readonly kind: 'compose'; readonly file: string | undefined; readonly services: readonly string[]}
   | Exclude<Runner, {readonly kind: 'compose'}>;
 
 /** Files for etcdctl. Undefined: the server needs it, but no input names it. */

@@ -14,6 +14,7 @@ type StateName =
   | 'runs_release'
   | 'is_in_order'
   | 'has_backup'
+  | 'keeps_backup'
   | 'has_backup_data'
   | 'is_stopped_for_restore'
   | 'has_new_data'

@@ -22,6 +22,7 @@ export const MEANINGS: Readonly<Record<string, string>> = {
   wal: 'the folder of its --wal-dir on this machine',
   owner: 'the user who runs etcd',
   unit: 'its unit of systemd',
+  compose_file: 'the path of the Compose file on this machine',
   service: 'its service in the Compose file',
   container: 'the name of its container',
   pod: 'the name of its pod',
@@ -44,6 +45,8 @@ export const CONSENTS: Variables = {
   downtime: 'no',
   discard_writes: 'no',
   other_cluster: 'no',
+  without_backup: 'no',
+  alarm: 'stops',
   sure: "''",
   settings: 'unknown',
   v2_keys: 'save',
@@ -88,6 +91,7 @@ function managerVariables({manager, configs}: Site, own: Manager | undefined, na
       return {unit: wordOr(unitOf(own?.kind === 'systemd' ? own.unit : manager.unit, name, configs), 'UNIT')};
     case 'compose':
       return {
+        compose_file: wordOr(manager.file, 'COMPOSE-FILE'),
         service: wordOr(own?.kind === 'compose' && own.services.length === 1 ? own.services[0] : undefined, 'SERVICE'),
       };
     case 'container':
@@ -116,8 +120,9 @@ export function ownerIn(configs: readonly MemberConfig[]): string {
 
 /** Only Compose says where a relative path is on the host: next to its file, which the steps also name from their folder. */
 function folderWord(path: string | undefined, {manager}: Site, placeholder: string): string {
-  const isNextToFile = manager.kind === 'compose' && path !== undefined && !/^[/~$]/.test(path);
-  const whole = (isNextToFile ? posix.join(posix.dirname(manager.file), path) : path)?.replace(/(?<=.)\/+$/, '');
+  const file = manager.kind === 'compose' ? manager.file : undefined;
+  const isNextToFile = file !== undefined && path !== undefined && !/^[/~$]/.test(path);
+  const whole = (isNextToFile ? posix.join(posix.dirname(file), path) : path)?.replace(/(?<=.)\/+$/, '');
   if (whole?.startsWith('/') === true) return word(whole);
   return isNextToFile && whole !== undefined ? `"$PWD"/${word(whole)}` : `<${placeholder}>`;
 }

@@ -42,6 +42,8 @@ export interface RealMachine {
   lastStart: number;
   /** The file with the output of its last process. */
   lastLog?: string;
+  /** A unit that requires that of etcd was stopped with it, and not started again. */
+  isDependentStopped?: boolean;
   /** How it joined. */
   initial: Settings;
   running?: {readonly child: ChildProcess; readonly release: string; readonly log: string; token?: string} | undefined;

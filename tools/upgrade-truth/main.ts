@@ -3,6 +3,7 @@
 // --binary (also ask with `upgrade --binary`, and judge that answer by the same real servers),
 // --outages (break each cluster, and ask `etcdsim recover`), --diverged (make its members differ, and ask both commands),
 // --any-order (an operator runs the steps of an upgrade, downgrade, rollback or recovery at random, and then follows `next`),
+// --failing (each external command of the script fails; the seeds are 1..5, and --sample N tries only one fault of N),
 // --no-reduce, --draw (print the pasts, and start nothing), --store NAME (make the disagreement of one seed a test).
 // Results are saved: until the product changes, the same command continues. Disagreements stay in etcdsim-out/upgrade-truth/SEED.
 // Exit codes: 1 for a disagreement, 3 if a past could not be built, 4 if the tool could not follow a plan.
@@ -23,6 +24,7 @@ import {type Change, drawChange, kindOf} from './any-order/draw-change.ts';
 import {tryChange} from './any-order/try-change.ts';
 import {drawDivergence} from './diverged/draw-divergence.ts';
 import {tryDivergence} from './diverged/try-divergence.ts';
+import {COURSE_COUNT, sweepCourse} from './failing/sweep.ts';
 import {DISAGREEMENTS} from './judge.ts';
 import type {Binaries} from './machines.ts';
 import {drawOutage} from './outages/draw-outage.ts';
@@ -112,6 +114,10 @@ async function tryOutages(
     scores.push(score);
     console.log(`seed ${seed}, ${Math.round((performance.now() - start) / 1000)} s: ${score}`);
   });
+  return conclude(scores, kind);
+}
+
+function conclude(scores: readonly Score[], kind: KindOfTrial): number {
   for (const line of ['', ...summaryLines(scores, kind)]) console.log(line);
   if (scores.some(({violations}) => violations.length > 0)) return EXIT_VIOLATION;
   if (scores.some(({problem}) => problem?.of === 'the tool')) return EXIT_ERROR;
@@ -123,22 +129,36 @@ async function main(): Promise<number> {
     allowNegative: true,
     options: {
       etcd: {type: 'string', multiple: true, default: [realEtcdFolder()]},
-      seeds: {type: 'string', default: '1..20'},
+      seeds: {type: 'string'},
       jobs: {type: 'string', default: '4'},
       reduce: {type: 'boolean', default: true},
       binary: {type: 'boolean', default: false},
       outages: {type: 'boolean', default: false},
       diverged: {type: 'boolean', default: false},
       'any-order': {type: 'boolean', default: false},
+      failing: {type: 'boolean', default: false},
+      sample: {type: 'string', default: '1'},
       draw: {type: 'boolean', default: false},
       store: {type: 'string'},
     },
   });
-  const [seeds, jobCount] = [seedsIn(values.seeds), parseCount(values.jobs, '--jobs', 1, 64)];
+  const seeds = seedsIn(values.seeds ?? `1..${values.failing ? COURSE_COUNT : 20}`);
+  const jobCount = parseCount(values.jobs, '--jobs', 1, 64);
   if (values.store !== undefined) return storeSeed(seeds, values.store);
-  const [kind, other] = (['outages', 'diverged', 'any-order'] as const).filter((name) => values[name]);
+  const [kind, other] = (['outages', 'diverged', 'any-order', 'failing'] as const).filter((name) => values[name]);
   if (other !== undefined) throw new InputError(`--${other} draws its own clusters; omit --${kind}`);
   const binaries = binariesIn(values.etcd);
+  // Each cluster has a watchdog, which listens for signals.
+  setMaxListeners(jobCount + 10, process);
+  const optionsOf = (seed: number) => ({binaries, keepIn: keptOf(seed), asksBinaries: values.binary});
+  if (kind === 'failing') {
+    if (values.draw) throw new InputError('--failing draws nothing; omit --draw');
+    const [sample, scores]: [number, Score[]] = [parseCount(values.sample, '--sample', 1, 1000), []];
+    await forEach(seeds, jobCount, async (seed) => {
+      scores.push(...(await sweepCourse(seed, sample, optionsOf(seed))));
+    });
+    return conclude(scores, kind);
+  }
   const pastOf = (seed: number) => drawPast(seed, [...binaries.keys()].sort(byAge));
   const outageOf = (seed: number) => drawOutage(seed, [...binaries.keys()].sort(byAge));
   const divergenceOf = (seed: number) => drawDivergence(seed, [...binaries.keys()].sort(byAge));
@@ -152,9 +172,6 @@ async function main(): Promise<number> {
     for (const seed of seeds) console.log(`${seed} ${JSON.stringify(draw(seed))}`);
     return EXIT_OK;
   }
-  // Each cluster has a watchdog, which listens for signals.
-  setMaxListeners(jobCount + 10, process);
-  const optionsOf = (seed: number) => ({binaries, keepIn: keptOf(seed), asksBinaries: values.binary});
   const scoreOf = (seed: number): Promise<Score> => {
     if (kind === 'diverged') return tryDivergence(divergenceOf(seed), optionsOf(seed));
     const drawn = kind === 'any-order' ? anyOrderOf(seed) : outageOf(seed);

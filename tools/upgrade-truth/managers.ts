@@ -9,6 +9,8 @@ import {CannotGoOn} from './waiting.ts';
 
 export const MANAGERS = ['systemctl', 'journalctl', 'crictl', 'docker', 'kubectl'];
 
+const SHOW_DEPENDENTS = 'systemctl show -p RequiredBy -p RequisiteOf -p BoundBy -p ConsistsOf -p PropagatesStopTo';
+
 export const podNumberOf = ({name}: RealMachine): string => name.slice(1);
 
 /** As systemd 252 prints these properties. */
@@ -47,7 +49,7 @@ function commandsOf(cluster: RealMachines, machine: RealMachine): Record<string,
         [`${compose} stop ${machine.name}`]: stop,
         [`${compose} up -d --no-deps ${machine.name}`]: start,
         [`${compose} config ${machine.name}`]: settings,
-        [`${compose} ps --all --quiet ${machine.name}`]: () => machine.name,
+        [`${compose} ps -a --quiet ${machine.name}`]: () => machine.name,
       };
     }
     case 'stateful-set': {
@@ -79,9 +81,18 @@ function commandsOf(cluster: RealMachines, machine: RealMachine): Record<string,
       return {
         'systemctl cat etcd': settings,
         'systemctl show -p ExecStart -p Environment -p EnvironmentFiles etcd': () => shownUnit(cluster, machine),
+        [`${SHOW_DEPENDENTS} etcd`]: () => 'RequiredBy=app.service',
+        [`${SHOW_DEPENDENTS} app.service`]: () => 'RequiredBy=',
+        'systemctl is-active -- app.service': () => (machine.isDependentStopped === true ? 'inactive' : 'active'),
+        'systemctl start -- app.service': () => {
+          machine.isDependentStopped = false;
+        },
         'systemctl daemon-reload': accept,
         'systemctl reset-failed etcd': accept,
-        'systemctl stop etcd': stop,
+        'systemctl stop etcd': () => {
+          machine.isDependentStopped = true;
+          return stop();
+        },
         'systemctl start --no-block etcd': start,
         'systemctl restart etcd': restart,
       };

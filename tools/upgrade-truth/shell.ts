@@ -19,6 +19,9 @@ exec /bin/cat <&4
 const STEP_SECONDS = 45;
 const INTERRUPT_MS = 500;
 
+/** The exit code with which `next` sends the operator to another machine. */
+export const EXIT_ELSEWHERE = 3;
+
 export interface Ended {
   readonly code: number;
   readonly output: string;
@@ -96,7 +99,12 @@ export class Shell {
     if (asked === undefined || ended.code !== 1) return ended;
     const values: Values = {
       ...{client: machine.clientUrl, dir: machine.dataDir, wal: machine.walDir},
-      ...{service: machine.name, container: 'etcd', pod: `etcd-${podNumberOf(machine)}`},
+      ...{
+        compose_file: machine.configPath,
+        service: machine.name,
+        container: 'etcd',
+        pod: `etcd-${podNumberOf(machine)}`,
+      },
       ...{ETCDCTL_CACERT: cluster.pki.ca, ETCDCTL_CERT: cluster.pki.cert, ETCDCTL_KEY: cluster.pki.key},
       ...more,
     };

@@ -1,7 +1,7 @@
 // commands/recover/plan/first-step.ts: the step that changes nothing. It checks on each machine all that the later steps need there.
 
 import {hasUnusedWal, type Machine} from '../../../deployment/examination/stored/members.ts';
-import type {Command} from '../../../deployment/plan/lines.ts';
+import {type Command, onlyIf} from '../../../deployment/plan/lines.ts';
 import {linesOf} from '../../../deployment/plan/manager.ts';
 import {certificateChecks} from '../../../deployment/plan/shell/checks.ts';
 import {fileTool} from '../../../deployment/plan/shell/restore.ts';
@@ -12,7 +12,6 @@ import type {Plan} from './plan.ts';
 const MIB = 2 ** 20;
 /** A member preallocates a segment of its WAL, and then the next one. */
 const SEGMENT_MIB = 64;
-const SHELL_TOOLS = 'awk find flock od sed sha256sum timeout';
 
 /** The machine on which the temporary member runs. */
 export function aloneOn({outage, steps}: Plan): Machine | undefined {
@@ -62,7 +61,7 @@ export function checksOn(plan: Plan, machine: Machine): Command[] {
   const comparison = comparisonOn(plan, machine);
   const readsFiles = comparison !== 'runs_or_is_examined';
   // The operator is then told to stop the member, whose files may not have those keys.
-  const compared = plan.savesV2Keys ? `{ ${comparison} || { save_v2_keys; false; }; }` : comparison;
+  const compared = plan.savesV2Keys ? `if ! ${comparison}; then save_v2_keys; false; fi` : comparison;
   const isAlone = aloneOn(plan) === machine;
   const tools = new Set([
     'etcdctl',
@@ -75,7 +74,8 @@ export function checksOn(plan: Plan, machine: Machine): Command[] {
   const user = machine.config?.runner === undefined ? machine.config?.environment.user : undefined;
   const needsFiles = user !== undefined && !/^(root|0)(:|$)/.test(user) && isUnchanged(plan, machine);
   return [
-    `has_tools ${[...tools].join(' ')} ${SHELL_TOOLS}`,
+    `has_tools ${[...tools].join(' ')}`,
+    'has_gnu_tools',
     ...(restores ? [`has_release ${minorOf(release)} ${fileTool(release)} version`] : []),
     ...(isAlone ? [`has_release ${minorOf(release)} etcd --version`] : []),
     ...certificates,
@@ -83,9 +83,9 @@ export function checksOn(plan: Plan, machine: Machine): Command[] {
     'has_owner',
     ...(hasUnusedWal(machine) ? ['has_one_wal'] : []),
     // The data changes on purpose once the steps have begun, and each step that replaces data compares again.
-    ['{ has_begun || { is_this_machine &&', `${compared} &&`, `${roomOn(plan, machine)}; }; }`],
+    onlyIf('! has_begun', 'is_this_machine', compared, roomOn(plan, machine)),
     ...(needsFiles ? ['owns_files'] : []),
     'reaches_members',
-    ...(stopsAll ? ['{ [ -d "$work" ] || may_stop; }'] : []),
+    ...(stopsAll ? [onlyIf('[ ! -d "$work" ]', 'may_stop')] : []),
   ];
 }

@@ -53,7 +53,7 @@ function blockOf({lines}, name) {
 const STAND_INS = `
   ports=closed; port_state() { echo "$ports"; }
   sleep() { SECONDS=$((SECONDS + 300)); }
-  properties=ExecStart=; systemctl() { echo "systemctl $1" >>calls; [ "$1" != show ] || echo "$properties"; }
+  properties=ExecStart=; systemctl() { if [ "$1" = show ]; then echo "$properties"; else echo "systemctl $1" >>calls; fi; }
   journalctl() { echo '{"level":"fatal","msg":"permission denied"}'; }
   etcdctl() { false; }
   etcdutl() { echo 'etcdutl version: 3.5.16'; [ "$2" != restore ] || mkdir -p "$part/data/member/restored"; }`;
@@ -113,7 +113,7 @@ describe.runIf(process.platform === 'linux')('a restore', () => {
     ['a tool is missing', 'unset -f etcdutl; PATH=/usr/bin:/bin', 'etcdutl is not on the PATH'],
     ['a tool is of another release', 'etcdutl() { echo "etcdutl version: 3.6.0"; }', 'is not that of etcd 3.5'],
     ['there is no room', 'df() { printf "head\\nfs 9 8 1\\n"; }', 'which has 1'],
-    ['the room is not known', 'df() { false; }', 'the steps need'],
+    ['the room is not known', 'df() { [ "$1" = --version ]; }', 'step 1 has not ended'],
     ['the lock cannot be tested', 'lock_state() { false; }', 'it is not known whether'],
     ['etcdctl cannot talk to a member that answers', 'ports=open', 'etcdctl cannot talk to'],
     ['the member serves', 'ports=open; etcdctl() { true; }', 'set downtime=yes'],
@@ -122,7 +122,12 @@ describe.runIf(process.platform === 'linux')('a restore', () => {
       'ports=open ETCDCTL_USER=root:typo; etcdctl() { [ ! "$ETCDCTL_USER" ] || ! echo invalid user ID or password; }',
       'the password is wrong',
     ],
-    ['the WAL cannot be read', 'od() { false; }', 'was not examined'],
+    [
+      'a read times out on a member that has a leader',
+      'ports=open; etcdctl() { [ "$3" ]; }; timeout() { true; }',
+      'a read has failed',
+    ],
+    ['the WAL cannot be read', 'od() { [ "$1" = --version ]; }', 'step 1 has not ended'],
   ])('stops nothing if %s', (_, mistake, message) => {
     const result = follow(machine(), [mistake, ...ALL]);
     expect(result.output).toContain(message);
@@ -159,7 +164,7 @@ describe.runIf(process.platform === 'linux')('a restore', () => {
     'continues in a new shell after call %s %i was interrupted, and does each step once',
     (tool, count) => {
       const real = `declare -F ${tool} >/dev/null && eval "real_$(declare -f ${tool})" || real_${tool}() { command ${tool} "$@"; }`;
-      const dying = `${tool}() { real_${tool} "$@" && { ((++calls != ${count})) || exit; }; }`;
+      const dying = `${tool}() { real_${tool} "$@" && { [ "$1" = --version ] || ((++calls != ${count})) || exit; }; }`;
       const result = follow(machine(), [1, 2, 3, real, dying, 4], [1, 4, 2, 4]);
       expect(result.output).not.toContain('STOP');
       expect([hasReplaced(result), result.calls]).toEqual([true, 'systemctl stop\n']);
@@ -200,6 +205,20 @@ test.each([
   }
 });
 
+test('the steps ask where the Compose file is, because the one that was given is a copy', async () => {
+  const service = {
+    image: 'example.com/etcd:v3.5.16',
+    command: ['etcd', '--name=m1', '--data-dir=/data'],
+    volumes: ['./m1:/data'],
+  };
+  const {steps} = await answerFor({
+    ...three,
+    'my-compose.yaml': JSON.stringify({services: {m1: service}}, undefined, 2),
+  });
+  expect(blockOf(steps[0], 'm1')).toMatch(/dir=<DATA-DIR> .*compose_file=<COMPOSE-FILE>/s);
+  expect(JSON.stringify(steps)).not.toContain('my-compose');
+});
+
 test('a new machine gets the owner from its unit', async () => {
   const unit = '[Service]\nUser=etcd\nExecStart=/usr/bin/etcd --name m1 --data-dir /var/lib/etcd\n';
   const {steps} = await answerFor({...three, 'etcd.service': unit});
@@ -228,9 +247,10 @@ describe.runIf(process.platform === 'linux')('a member that is replaced', () => 
   test('needs a new answer if a member that is down has other files than its copy', () => {
     const {output} = paste(answer, {data: later.m1}, [[1]], 'm1');
     expect(output).toContain('m1 has data that was not examined');
-    expect(paste(answer, {data: later.m1}, [['ports=silent; flock() { return 75; }', 1]], 'm1').output).toContain(
-      'is done',
-    );
+    expect(
+      paste(answer, {data: later.m1}, [['ports=silent; flock() { [ "$1" = --version ] || return 75; }', 1]], 'm1')
+        .output,
+    ).toContain('is done');
   });
 
   test.each([

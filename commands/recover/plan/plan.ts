@@ -57,6 +57,8 @@ export function planOf(outage: Outage, recovery: Recovery): Plan {
     site: {
       ...(history.some((input) => input.hasWalDir) && {wal: {dir: undefined}}),
       ...site,
+      // The inputs of a recovery are copies, so their paths say nothing about the members' machines.
+      manager: site.manager.kind === 'compose' ? {...site.manager, file: undefined} : site.manager,
       hasAuth: site.hasAuth === true || recovery.contents.hasAuth,
     },
     id: digestText(JSON.stringify([steps, examined, examinedWords(outage)])).slice(0, 6),

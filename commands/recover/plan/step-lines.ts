@@ -8,7 +8,7 @@ import {isForced, type Machine} from '../../../deployment/examination/stored/mem
 import {sha256Of} from '../../../deployment/files/snapshot-file.ts';
 import type {Command} from '../../../deployment/plan/lines.ts';
 import {word} from '../../../deployment/plan/lines.ts';
-import {linesOf} from '../../../deployment/plan/manager.ts';
+import {afterStart, linesOf} from '../../../deployment/plan/manager.ts';
 import {writtenIn} from '../../../deployment/plan/setting-words.ts';
 import {showsSettings} from '../../../deployment/plan/shell/manager-functions.ts';
 import {fileTool, restoreCommand} from '../../../deployment/plan/shell/restore.ts';
@@ -177,6 +177,7 @@ export class StepLines {
       `has_revision ${revision}`,
       ...(this.plan.savesV2Keys ? ['put_v2_keys'] : []),
       ["within 'the members to agree' agree", urlsOf(this.running)],
+      ...afterStart(this.plan.site.manager),
     ];
     return {title: `Check that the cluster ${what}`, blocks: [{machines, commands, leaves: SERVING}]};
   }

@@ -15,6 +15,10 @@ export const listCheck = (needsUrls: boolean): string =>
 export const releaseCheck = (release: string, prefix = ''): string =>
   `within 'the member to answer' ${prefix}runs_release ${versionOf(release)}`;
 
+/** The same after a restart in the member's turn. */
+export const restartCheck = (release: string): string =>
+  `within 'the member to answer' came_back_with ${versionOf(release)}`;
+
 /** HashKV exists from 3.3 on. */
 export const comparison = (release: string): string[] => [
   "within 'all members to answer' others_serve",

@@ -7,7 +7,20 @@ import {fileTool} from '../../../deployment/plan/shell/restore.ts';
 export const BACKUP = 'backup-$plan.db';
 export const BACKUP_MEMBERS = 'backup-$plan.members';
 
-const FILES = ['member', 'cluster', 'leader', 'comparison', 'versions', 'replacing', 'v2-keys', 'lock', 'backup'];
+const FILES = [
+  'member',
+  'cluster',
+  'leader',
+  'comparison',
+  'versions',
+  'replacing',
+  'v2-keys',
+  'leases',
+  'lock',
+  'backup',
+  'restoring',
+  'later-changes',
+];
 /** They take the place of next-offline.sh. */
 const WITH_CLUSTER = ['reports', 'next-reported'];
 

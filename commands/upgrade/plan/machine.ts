@@ -14,9 +14,8 @@ import type {PlanLine} from '../../../reports/upgrade/upgrade-page.ts';
 import {filled, WIDTH} from '../../../reports/wrap.ts';
 import {minorOf} from '../../../server-core/release/release.ts';
 import {flagChange} from '../words.ts';
-import {type Item, itemsOf} from './numbered.ts';
+import type {Item} from './numbered.ts';
 
-const MAY_RESTART = 'may_restart';
 const UNLOCK = 'unlock';
 /** It also unlocks, because a cluster of two has no quorum after the stop. */
 export const END_TURN = 'end_turn';
@@ -56,27 +55,28 @@ export class MachineLines {
     this.configs = site.configs.map((config) => ({own: config, inUse: config}));
   }
 
-  /** `guard`: the command that succeeds once the cluster can do without this member. */
-  stop(guard = MAY_RESTART): Item[] {
-    return this.isStatefulSet ? ['set_on_delete'] : [guard, 'stop_member', UNLOCK, STOPPED];
+  /** `guards`: the commands that succeed once the cluster can do without this member. */
+  stop(guards: readonly string[]): Item[] {
+    return this.isStatefulSet ? ['set_on_delete'] : [...guards, 'stop_member', UNLOCK, STOPPED];
   }
 
   /** Of a member that was removed. A StatefulSet would stop all. */
   stopForGood(): Item[] {
-    return this.isStatefulSet ? [] : ['stop_member', STOPPED];
+    const {dependents} = this.manager;
+    return this.isStatefulSet ? [] : ['stop_member', ...(dependents === undefined ? [] : [dependents.leave]), STOPPED];
   }
 
-  start(): Item[] {
+  start(guards: readonly string[]): Item[] {
     const changes = this.changes();
-    return [...changes, ...(changes.length > 0 || this.isStatefulSet ? this.startChanged() : ['start_member'])];
+    return [...changes, ...(changes.length > 0 || this.isStatefulSet ? this.startChanged(guards) : ['start_member'])];
   }
 
-  startChanged(guard = MAY_RESTART): Item[] {
-    return this.isStatefulSet ? [guard, 'delete_pod', UNLOCK] : [this.manager.startByHand ?? 'start_changed'];
+  startChanged(guards: readonly string[]): Item[] {
+    return this.isStatefulSet ? [...guards, 'delete_pod', UNLOCK] : [this.manager.startByHand ?? 'start_changed'];
   }
 
-  restart(): Item[] {
-    return [...this.stop(), ...this.start()];
+  restart(guards: readonly string[]): Item[] {
+    return [...this.stop(guards), ...this.start(guards)];
   }
 
   /** The files as they are now, for `undo`. */
@@ -92,9 +92,9 @@ export class MachineLines {
 
   /** Restarts a member with an earlier release. `changes`: from `undo`. */
   returnTo(release: string, changes: readonly PlanLine[]): Item[] {
-    const back = itemsOf(this.putBack?.(release) ?? [byHand(this.manager.replace(release)), ...changes]);
-    const guard = 'may_roll_back';
-    return [...this.stop(guard), ...back, ...this.startChanged(guard)];
+    const back = this.putBack?.(release) ?? [byHand(this.manager.replace(release)), ...changes];
+    const guards = ['may_roll_back'];
+    return [...this.stop(guards), ...back, ...this.startChanged(guards)];
   }
 
   /** The new machine has the release from its beginning. */
@@ -106,7 +106,7 @@ export class MachineLines {
     const from = this.release;
     this.release = release;
     this.pending.unshift(byHand(this.manager.replace(release)));
-    return itemsOf(this.manager.keep?.(from) ?? []);
+    return this.manager.keep?.(from) ?? [];
   }
 
   changeFlags(step: Extract<MemberStep, {kind: 'change-flags' | 'add-flag' | 'remove-flag'}>): PlanLine[] {

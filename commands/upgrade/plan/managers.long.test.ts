@@ -82,7 +82,7 @@ describe.runIf(CHECKS !== undefined)('Compose', () => {
     const file = compose(`command: etcd ${FLAG}`);
     const commands = [...planFor(file).setUp, 'member_log', 'stop_member', 'start_changed'];
     // With --help, it parses the options and does nothing.
-    const docker = 'docker() { shift; docker-compose "$@" --help; docker-compose "$1" "$2" config -q "$service"; }';
+    const docker = 'docker() { shift; docker-compose "$@" --help && docker-compose "$1" "$2" config -q "$service"; }';
     expect(bash([docker, ...commands], file).match(/(?<=Usage: +docker compose )\w+/g)).toEqual(['logs', 'stop', 'up']);
     bash([docker, ...planFor(file).setUp, 'knows_member'], file);
     expect(() => bash([docker, 'docker compose -f x up --no-such'], file)).toThrow('unknown flag');

@@ -57,6 +57,7 @@ const ACTIONS: readonly (readonly [RegExp, string])[] = [
   [/stop_member/, 'stop etcd'],
   [/replace_data/, 'replace its data'],
   [/start_member|start_changed/, 'start etcd'],
+  [/^start_dependents$/, 'start the units that were stopped with etcd'],
   [/delete_pod/, 'replace its pod'],
   [/rewrite_peer_url/, 'write its address again'],
   [/save_v2_keys/, 'save the v2 keys'],
@@ -80,10 +81,6 @@ function addState(work: Work, item: StateItem): void {
   if ('from' in item) work.from.push(item.from);
   else work.leaves = [...work.leaves.filter(([name]) => name !== 'is_stopped'), item.leaves];
 }
-
-/** A manager's command can have alternatives, which must not catch the failure of a command before it. */
-export const itemsOf = (lines: readonly PlanLine[]): Item[] =>
-  lines.map((line) => (line.kind !== 'shell' ? line : line.text.includes(' || ') ? `{ ${line.text}; }` : line.text));
 
 /** A step is work by hand and the commands after it. The only step of part 3 is step 3, and several are 3.1, 3.2 and so on. */
 export function numbered({items, ...part}: Draft, number: number): Part {

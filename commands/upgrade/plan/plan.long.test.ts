@@ -9,6 +9,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  statSync,
   writeFileSync,
   writeSync,
 } from 'node:fs';
@@ -19,6 +20,7 @@ import {findCurrentBinaries, findRealBinaries} from '../../../base/testing/outsi
 import {reservePorts} from '../../../cluster/real/free-ports.ts';
 import {flagsOfConfigs} from '../../../deployment/config/on-route.ts';
 import {configsOf} from '../../../deployment/config/read-config.ts';
+import {word} from '../../../deployment/plan/lines.ts';
 import type {HalfWay} from '../../../deployment/plan/site.ts';
 import {siteOf} from '../../../deployment/plan/site-of.ts';
 import {stepsOf} from '../../../deployment/steps/steps.ts';
@@ -26,7 +28,7 @@ import {runbookFor} from '../instructions.ts';
 import {PASSWORD, PodOperator, realPods} from './testing/real-pods.ts';
 
 const BINARIES = new Map([...findRealBinaries(), ...findCurrentBinaries()]);
-const HAS_BINARIES = ['3.4.23', '3.5.16', '3.6.18'].every((release) => BINARIES.has(release));
+const HAS_BINARIES = ['3.4.23', '3.5.16', '3.6.18', '3.7.5'].every((release) => BINARIES.has(release));
 /** The first wait uses up its time. */
 const IMPATIENT = 'sleep() { SECONDS=$((SECONDS + 300)); }';
 
@@ -72,7 +74,9 @@ describe.runIf(HAS_BINARIES).concurrent('one static pod', () => {
     let output = '';
     for (const part of [1, 2, 3, 4, 5]) output += await operator.follow(part);
     await expect(operator.follow(6)).rejects.toThrow('STOP: too late: the cluster version is 3.5');
-    // The upgrade has written keys.
+    // The upgrade has written keys of its own.
+    await operator.run(machine, '7.1');
+    await operator.call(machine, 'etcdctl put k newer');
     const refusal = /STOP: the backup has revision \d, and cp1 has \d\d.*discard_writes=yes/s;
     for (const step of ['7.1', '7.2']) {
       await expect(operator.run(machine, step)).rejects.toThrow(refusal);
@@ -123,6 +127,70 @@ describe.runIf(HAS_BINARIES).concurrent('one static pod', () => {
     await operator.run(machine, `5.1 backup=${saved} discard_writes=yes`);
     copyFileSync(join(machine.home, 'named.db'), join(machine.home, saved));
     await expect(operator.run(machine, '5.1')).rejects.toThrow('is not the file that was saved');
+  });
+
+  test.for([
+    ['3.4.23', '3.5.16'],
+    ['3.6.18', '3.7.5'],
+  ])(
+    'from %j, a restore asks for consent after each kind of change, also of a member that is down',
+    async ([from, to], {onTestFinished}) => {
+      const {operator, machines, close} = await clusterFor([{release: from}, {release: to}]);
+      onTestFinished(close);
+      const [machine] = machines;
+      for (const part of [1, 2]) await operator.follow(part);
+      await operator.run(machine, '5.1');
+      const changes = [
+        ['etcdctl role add reader', 'users or roles'],
+        ['etcdctl lease grant 900', 'leases'],
+        ['etcdctl lease revoke "$(etcdctl lease list | sort | sed -n 2p)"', 'leases'],
+        ['etcdctl del k', 'keys'],
+      ];
+      for (const [at, [change, what]] of changes.entries()) {
+        // Before 3.5, only a write of a key stores the index, so a backup seems to lack the leases since then.
+        const ask = `backup=${at}.db; etcdctl put k ${at} && save_backup && etcdctl user list && etcdctl alarm list && is_not_newer && echo passes`;
+        const stop = at === changes.length - 1 ? 'stop_member' : 'true';
+        const {output} = await operator.attempt(machine, '1', {
+          after: `${ask} && ${change} && ${stop} && is_not_newer`,
+        });
+        expect(output).toMatch(new RegExp(`passes.*STOP: the backup .* with a later change of ${what}\\.`, 's'));
+      }
+    },
+  );
+
+  test('next needs the backup, writes nothing before the comparison, and goes on after a start with the old image', async ({
+    onTestFinished,
+  }) => {
+    const {operator, machines, close} = await clusterFor([{release: '3.4.23'}, {release: '3.5.16'}]);
+    onTestFinished(close);
+    const [machine] = machines;
+    await expect(operator.run(machine, 'next', {before: 'have_same_data() { differ so; }'})).rejects.toThrow('differs');
+    expect(await operator.call(machine, 'revision_from etcdctl get k')).toMatch(/^2$/m);
+
+    // Each grant takes effect, and the first one seems to fail.
+    const before = 'etcdctl() { command etcdctl "$@" && { [ "$2" != grant ] || ! mkdir granted; }; }';
+    await operator.run(machine, '2.1', {before});
+    for (const step of ['2.2', '2.3']) await operator.run(machine, step);
+    expect(await operator.call(machine, 'etcdctl lease list')).toContain('found 1 leases');
+
+    rmSync(join(machine.home, `backup-${operator.id}.db`));
+    await expect(operator.run(machine, 'next')).rejects.toThrow(/STOP: the backup \S+ or its .members file is missing/);
+    expect(isParked(machine)).toBe(false);
+    await operator.run(machine, '2.2');
+
+    await expect(operator.run(machine, 'next', {before: 'is_confirmed() { true; }'})).rejects.toThrow('not 3.5.16');
+    const edit = 'is_confirmed() { sed -i s/etcd:3.4.23/etcd:3.5.16/ etcd.yaml; }';
+    expect(await operator.run(machine, 'next', {before: edit})).toContain('All steps are done');
+  });
+
+  test('its replacement is added with the values that the step asks for', async ({onTestFinished}) => {
+    const {operator, machines, close} = await clusterFor([{release: '3.4.23'}, {release: '3.5.16'}], {by: 'replacing'});
+    const {ports, release} = await reservePorts(2);
+    for (const end of [close, release]) onTestFinished(end);
+    for (const part of [1, 2]) await operator.follow(part);
+    const [peer, client] = ports.map((port) => `https://127.0.0.1:${port}`);
+    const values = `new_name=cp2 new_peer=${peer} new_client=${client} all=${client}`;
+    expect(await operator.run(machines[0], `3.1 ${values}`)).toContain(`,cp2=${peer}`);
   });
 
   test('a member that comes back without its data ends the plan, also if the turn is repeated', async ({
@@ -189,7 +257,7 @@ describe.runIf(HAS_BINARIES).concurrent('three static pods whose steps start tog
     const meet = 'touch "../met-$name"; until [ "$(ls ../met-* | wc -l)" = 3 ]; do command sleep .1; done';
     const hasLost = '[ -e manifests/etcd.yaml ] && [ "$(ls ../*/manifests/etcd.yaml | wc -l)" != 3 ]';
     const sleep = `sleep() { if ${hasLost}; then SECONDS=$((SECONDS + 300)); else command sleep 1; fi; }`;
-    const before = `${sleep}; eval "real_$(declare -f can_lock)"; can_lock() { ${meet}; real_can_lock; }`;
+    const before = `${sleep}; eval "real_$(declare -f lock)"; lock() { ${meet}; real_lock; }`;
     const ends = await Promise.all(machines.map((machine) => operator.attempt(machine, '3.1 order=any', {before})));
     expect(machines.filter(isParked)).toHaveLength(1);
     expect(ends.map(({code}) => code === 0)).toEqual(machines.map(isParked));
@@ -236,9 +304,9 @@ describe.runIf(HAS_BINARIES).concurrent('three static pods on their way to 3.6',
     const [machine, other] = machines;
     // Each request of the comparison follows a write, and the first one for hashes also a compaction.
     const busy = `etcdctl() {
-      local at; at=$(command etcdctl put busy precious -w fields | revision_in)
+      local at; at=$(revision_from command etcdctl put busy precious)
       [ "$2" != hashkv ] || ! mkdir compacted || command etcdctl compaction "$at" >&2; command etcdctl "$@"; }`;
-    const compact = 'command etcdctl compaction --physical "$(command etcdctl get k -w fields | revision_in)"';
+    const compact = 'command etcdctl compaction --physical "$(revision_from command etcdctl get k)"';
     const output = await operator.call(machine, `${busy}; within equality have_same_data && ${compact}`);
     expect(output).toContain('Waiting for equality');
     await operator.run(machine, '2.1');
@@ -255,7 +323,7 @@ describe.runIf(HAS_BINARIES).concurrent('three static pods on their way to 3.6',
     for (const one of [machine, other])
       await expect(operator.run(one, '3.2 order=any')).rejects.toThrow('STOP: step 2.1 has not ended on cp1.');
     replace(/spoiled!/g, 'precious');
-    const ahead = `revision_in() { cat >/dev/null; [ "$url" = ${other.client} ] && echo 9 || echo 5; }`;
+    const ahead = `revision_from() { [ "$url" = ${other.client} ] && echo 9 || echo 5; }`;
     await expect(operator.run(machine, '2.1', {before: ahead})).rejects.toThrow(/STOP: .* revision 5, after .* had 9/);
     expect(await operator.run(machine, '2.1')).toMatch(/^The leader is cp\d\.$/m);
   });
@@ -338,7 +406,14 @@ describe.runIf(HAS_BINARIES).concurrent('three static pods on their way to 3.6',
     const [machine] = machines;
     await expect(operator.run(machine, '4.1', {before: 'curl() { return 22; }'})).rejects.toThrow('is not known');
     expect(isParked(machine)).toBe(false);
-    for (const step of ['4.1', '4.2']) await operator.run(machine, step);
+    const request = `'{"action":"ACTIVATE","memberID":"1","alarm":"NOSPACE"}'`;
+    const curl = 'curl -sS --cacert "$ETCDCTL_CACERT" --cert "$ETCDCTL_CERT" --key "$ETCDCTL_KEY"';
+    const login = `${curl} "$client/v3/auth/authenticate" -d ${word(JSON.stringify({name: 'root', password: PASSWORD}))}`;
+    const token = `$(${login} | sed 's/.*"token":"//; s/".*//')`;
+    await operator.call(machine, `${curl} -H "Authorization: ${token}" "$client/v3/maintenance/alarm" -d ${request}`);
+    await expect(operator.run(machine, '4.1')).rejects.toThrow(/STOP: an alarm .*NOSPACE.*alarm disarm.*alarm=ignore/s);
+    for (const step of ['4.1', '4.2']) await operator.run(machine, `${step} alarm=ignore`);
+    await operator.call(machine, 'etcdctl alarm disarm');
     expect(machine.starts.at(-1)).toMatch(/^3\.5\.16/);
   });
 
@@ -366,8 +441,8 @@ describe.runIf(HAS_BINARIES)('the command next', () => {
   async function followNext(operator, machines, first) {
     for (let [machine, count] = [first, 1]; count <= 12; count++) {
       const {code, output} = await next(operator, machine);
-      expect(code, output).toBe(0);
-      if (output.includes('All steps are done, on all machines.')) return count;
+      expect(code, output).toBe(output.includes('All steps are done, on all machines.') ? 0 : 3);
+      if (code === 0) return count;
       const [, name] = /^Next, on the machine of (\w+): bash steps.sh next \1$/m.exec(output);
       machine = machines.find((one) => one.name === name);
     }
@@ -383,10 +458,16 @@ describe.runIf(HAS_BINARIES)('the command next', () => {
     expect(await followNext(operator, machines, first)).toBeLessThanOrEqual(8);
     for (const {starts} of machines) expect(starts.map((start) => start.split(' ')[0])).toEqual(['3.4.23', '3.5.16']);
     expect(machines.filter(({home}) => existsSync(join(home, `backup-${operator.id}.db`)))).toHaveLength(1);
+    const movedAt = ({home}) => statSync(join(home, 'manifests/etcd.yaml')).mtimeMs;
+    const last = machines.reduce((latest, one) => (movedAt(one) > movedAt(latest) ? one : latest));
+    expect(machines.filter(({home}) => existsSync(join(home, `backup-${operator.id}-spare.db`)))).toEqual(
+      existsSync(join(last.home, `backup-${operator.id}.db`)) ? [] : [last],
+    );
     for (const machine of machines) expect((await next(operator, machine)).output).toContain('All steps are done');
     const keys = await operator.call(first, 'etcdctl get --prefix --keys-only etcdsim');
     expect(keys.match(/^etcdsim-.*/gm)).toEqual([`etcdsim-upgrade-${operator.id}/~`]);
-    const before = `eval "real_$(declare -f field)"; field() { real_field "$1" | sed s/3.5.16/3.4.23/; }`;
+    expect(await operator.call(first, 'etcdctl lease list')).toContain('found 1 leases');
+    const before = `eval "real_$(declare -f value_in)"; value_in() { real_value_in "$1" "\${2//3.5.16/3.4.23}"; }`;
     await expect(operator.run(first, 'next', {before})).rejects.toThrow('has done step 3.2, but runs "3.4.23"');
   }, 600_000);
 

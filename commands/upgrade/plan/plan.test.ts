@@ -39,7 +39,7 @@ test('a manifest is changed only outside the folder of kubelet, and gets its sna
   const text = plan([{release: '3.6.5', snapshot: true}, '3.7.1'], {
     files: [{path: 'copy.yaml', form: 'static-pod', text: MANIFEST}],
   });
-  const turns = [...text.split('You are done')[0].matchAll(/may_restart &&\s+stop_member.*?start_changed/gs)].map(
+  const turns = [...text.split('You are done')[0].matchAll(/may_restart &&.*?stop_member.*?start_changed/gs)].map(
     ([turn]) => turn,
   );
   const diffOf = (part: string) => [...part.matchAll(/# {3}([+-]) +(.*)/g)].map(([, sign, line]) => sign + line).sort();
@@ -72,7 +72,7 @@ test('systemd reads a changed unit before the start', () => {
     '[Service]\nExecStart=/usr/bin/etcd \\\n  --enable-v2=true \\\n  --data-dir=/srv/data --wal-dir=/srv/log\n';
   const text = plan(['3.5.33', '3.6.14'], {files: [{path: 'my etcd.service', form: 'systemd-unit', text: unit}]});
   expect(text).toMatch(
-    /unit='my etcd'.*start_changed\(\) { systemctl daemon-reload.*# {3}- +--enable-v2=true.*start_changed/s,
+    /unit='my etcd'.*start_changed\(\) {\s+systemctl daemon-reload.*# {3}- +--enable-v2=true.*start_changed/s,
   );
   expect(text).toMatch(/dir=\/srv\/data wal=\/srv\/log.*check v2store --data-dir "\$dir" --wal-dir "\$wal"/s);
 });
@@ -133,8 +133,8 @@ test('a downgrade is cancelled on a member that reports the job', () => {
 });
 
 test('a restore has the tool and the options of the release of the backup', () => {
-  expect(plan(['3.4.23', '3.5.33'])).toMatch(/etcdctl snapshot restore .*-token restored; /s);
-  expect(plan(['3.5.33', '3.6.14'])).toMatch(/etcdutl snapshot restore .*--mark-compacted; /s);
+  expect(plan(['3.4.23', '3.5.33'])).toMatch(/etcdctl snapshot restore .*-token restored &&/s);
+  expect(plan(['3.5.33', '3.6.14'])).toMatch(/etcdutl snapshot restore .*--mark-compacted &&/s);
 });
 
 test.each([
@@ -202,7 +202,10 @@ test('a StatefulSet is scaled down only for a restore, and a pod is deleted only
       'stop_member',
     );
   const text = plan(['3.5.33', '3.6.14'], {files: FORMS.slice(-1)}).split(/^1\. /m)[1];
-  expect(text.match(/\w+(?= &&\s+delete_pod)/g)).toEqual(['may_restart', 'may_roll_back']);
+  expect(text.match(/\b[a-z_]+(?= &&\s+(secure_backup 3.6 &&\s+)?delete_pod)/g)).toEqual([
+    'may_restart',
+    'may_roll_back',
+  ]);
 });
 
 test('step 1 needs each image on the machine, and an etcdctl that can move the leader', () => {

@@ -1,8 +1,9 @@
 // commands/upgrade/plan/restore-plan.ts: the backup before the first move, its restore, and `--by restoring`.
 // The old cluster need not answer any command of a restore. etcd: "Disaster recovery".
 
-import {byHand, prose} from '../../../deployment/plan/lines.ts';
-import {linesOf} from '../../../deployment/plan/manager.ts';
+import {byHand, type Command, prose} from '../../../deployment/plan/lines.ts';
+import {afterStart, linesOf} from '../../../deployment/plan/manager.ts';
+import type {Due} from '../../../deployment/plan/parts.ts';
 import {COPY_BEFORE_RESTORE} from '../../../deployment/plan/recover-first.ts';
 import {fileTool, restoreCommand} from '../../../deployment/plan/shell/restore.ts';
 import type {Site} from '../../../deployment/plan/site.ts';
@@ -11,7 +12,7 @@ import type {PlanLine} from '../../../reports/upgrade/upgrade-page.ts';
 import {ALL_HEALTHY, clusterCommands, listCheck, releaseCheck} from './cluster-commands.ts';
 import {BACKUP, BACKUP_MEMBERS} from './functions.ts';
 import {MachineLines, putBackOf} from './machine.ts';
-import {type Draft, heading, type Item, itemsOf, onEach, onOne} from './numbered.ts';
+import {type Draft, heading, type Item, onEach, onOne} from './numbered.ts';
 import {NEW_URLS, releaseOfTool, WAL_MIB} from './set-up.ts';
 
 const WITHOUT_PROBES = byHand(
@@ -26,7 +27,7 @@ export function backupItems(release: string, site: Site): Item[] {
     {leaves: ['has_backup']},
     onEach(),
     "within 'its state' note_state",
-    ...itemsOf(linesOf(site.manager).backUp?.(`${release}.backup`) ?? []),
+    ...(linesOf(site.manager).backUp?.(`${release}.backup`) ?? []),
   ];
 }
 
@@ -42,10 +43,14 @@ interface Restoring {
 }
 
 /** A member that already has the backup may have started, and then has newer data on purpose. */
-const unlessRestored = (...words: string[]): string[] => [
-  '{ is_restored || {',
-  ...words.with(-1, `${words.at(-1)}; }; }`),
-];
+const unlessRestored = (...commands: readonly Command[]): Command[] =>
+  commands.map((command) => ['unless_restored', command].flat());
+
+/** Only with a quorum do the members serve, so this cannot be part of their start. */
+function dependentItems({manager}: Site, due: Due | undefined): Item[] {
+  const commands = afterStart(manager);
+  return commands.length === 0 ? [] : [{where: "On each member's machine", due}, ...commands];
+}
 
 function restoreItems({release, skipsHashCheck, files, changes, isReplaced}: Restoring, site: Site): Item[] {
   const isStatefulSet = site.manager.kind === 'stateful-set';
@@ -54,9 +59,9 @@ function restoreItems({release, skipsHashCheck, files, changes, isReplaced}: Res
   // A StatefulSet has stopped all.
   const closed: Item[] = isStatefulSet ? [] : [{from: ['old_cluster_is_down']}];
   const tool = releaseOfTool(fileTool(release), release);
-  const room = ['size=$(mib_of "$backup") &&', `has_room "$dir" $((size + ${WAL_MIB}))`];
+  const room = `has_room_for_backup ${WAL_MIB}`;
   // A new machine is not among the members of the backup, and only stops.
-  const ofRunning = (...words: string[]): Item[] => (isReplaced ? [words] : ['use_backup', unlessRestored(...words)]);
+  const ofRunning = (...commands: string[]): Item[] => (isReplaced ? commands : unlessRestored(...commands));
   // With other machines, only the operator knows which of them a step is for.
   const onAll = (where: string, scope: 'each' | 'offline' = 'offline'): Item => ({
     where,
@@ -65,27 +70,20 @@ function restoreItems({release, skipsHashCheck, files, changes, isReplaced}: Res
   const ofBackup = `For each member${isReplaced ? ' of the backup, on its old machine' : ''}`;
   return [
     ...(isReplaced
-      ? [
-          heading(`${ofBackup}, before any is stopped`),
-          ...files,
-          tool,
-          'use_backup',
-          unlessRestored('is_not_newer &&', ...room),
-        ]
+      ? [heading(`${ofBackup}, before any is stopped`), ...files, tool, ...unlessRestored('is_not_newer', room)]
       : []),
     onAll('For each member, before any is stopped', 'each'),
     ...files,
     tool,
-    ...(isReplaced ? ['is_not_newer'] : ofRunning('is_not_newer &&', ...room)),
+    ...(isReplaced ? ['is_not_newer'] : ofRunning('is_not_newer', room)),
     onAll('For each member'),
-    ...ofRunning('is_not_newer &&', 'stop_member'),
+    ...ofRunning('is_not_newer', 'stop_member'),
     {leaves: [isReplaced ? 'is_stopped' : 'is_stopped_for_restore']},
     onAll(`${ofBackup}, when all have stopped`),
     ...closed,
     ...(isReplaced ? [NEW_URLS] : []),
     ...changes,
-    'use_backup',
-    unlessRestored('rm -f "$(state_file)" &&', ...restore),
+    ...unlessRestored('rm -f "$(state_file)"', restore),
     {leaves: ['has_backup_data']},
     onAll('For each member, without waiting for the one before it'),
     ...(isStatefulSet ? [WITHOUT_PROBES] : []),
@@ -96,13 +94,16 @@ function restoreItems({release, skipsHashCheck, files, changes, isReplaced}: Res
 }
 
 function startItems(site: Site, isTogether: boolean): Item[] {
-  return [{from: ['has_backup_data']}, ...(isTogether ? ['start_member'] : new MachineLines(site, '').startChanged())];
+  return [
+    {from: ['has_backup_data']},
+    ...(isTogether ? ['start_member'] : new MachineLines(site, '').startChanged([])),
+  ];
 }
 
 /** `release`: what the members ran when the backup was taken. */
 export function restorePart(release: string, site: Site, isReplaced: boolean): Draft {
   const putBack = putBackOf(site)?.(`${release}.backup`);
-  const changes = itemsOf(putBack ?? [byHand(`put back etcd ${release} and your copy of its configuration`)]);
+  const changes = putBack ?? [byHand(`put back etcd ${release} and your copy of its configuration`)];
   const files = [byHand(`copy ${BACKUP} and ${BACKUP_MEMBERS} into the folder of this shell`)];
   const tools = [...new Set(['etcdctl', fileTool(release)])].map((tool) => `${tool} ${release}`);
   const items = [
@@ -114,6 +115,7 @@ export function restorePart(release: string, site: Site, isReplaced: boolean): D
     ...restoreItems({release, skipsHashCheck: false, files, changes: isReplaced ? [] : changes, isReplaced}, site),
     ALL_HEALTHY,
     listCheck(true),
+    ...dependentItems(site, isReplaced ? undefined : {scope: 'offline'}),
   ];
   return {title: `Only to restore the backup: return to ${release} and lose all later writes`, items};
 }
@@ -138,6 +140,7 @@ export function restorePlan({from, release, skipsHashCheck, configure, steps}: R
     prose(COPY_BEFORE_RESTORE),
     ...restoreItems({release, skipsHashCheck, files, changes, isReplaced: false}, site),
     ...steps.flatMap(clusterCommands),
+    ...dependentItems(site, {scope: 'offline'}),
     prose(
       'Restart clients with a cache. The old data is in restore-… in each data directory: keep it until you are sure that you will not go back.',
     ),

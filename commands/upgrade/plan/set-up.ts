@@ -1,6 +1,6 @@
 // commands/upgrade/plan/set-up.ts: the variables and functions of an upgrade, and the step that checks each machine and changes nothing.
 
-import {byHand, word, wordOr} from '../../../deployment/plan/lines.ts';
+import {byHand, onlyIf, word, wordOr} from '../../../deployment/plan/lines.ts';
 import {linesOf} from '../../../deployment/plan/manager.ts';
 import type {Part} from '../../../deployment/plan/parts.ts';
 import {routeOf} from '../../../deployment/plan/route.ts';
@@ -43,8 +43,7 @@ export interface Needs {
 
 /** A member preallocates a segment of its WAL, and then the next one. */
 export const WAL_MIB = 128;
-const MEMBER_COUNT = '"$(backup_members | grep -c .)"';
-const SHELL_TOOLS = 'awk du find flock od sed sha256sum timeout';
+const MEMBER_COUNT = '$(backup_size)';
 
 export const NEW_URLS = byHand('repeat step 1 on this machine, with the URLs that the members have now in all=');
 
@@ -149,7 +148,8 @@ export function firstStep(site: Site, needs: Needs): Draft {
   const items = [
     onEach(),
     'fits_variables',
-    `has_tools ${tools.join(' ')} ${SHELL_TOOLS}`,
+    `has_tools ${tools.join(' ')}`,
+    'has_gnu_tools',
     changesTool ? 'etcdctl version' : releaseOfTool('etcdctl', tool),
     ...(etcdutl === undefined || halfWay !== undefined ? [] : [releaseOfTool('etcdutl', etcdutl)]),
     ...(checksV2Store && halfWay === undefined ? [`can_check_v2_store ${etcdutl}`] : []),
@@ -158,7 +158,7 @@ export function firstStep(site: Site, needs: Needs): Draft {
     'knows_member',
     ...(inspect === undefined ? [] : images.map((image) => ['has_image', word(image), inspect])),
     'has_owner',
-    ...(/^(root|0|)(:|$)/.test(ownerIn(configs)) ? [] : ['{ [ ! -e "$dir/member" ] || owns_files; }']),
+    ...(/^(root|0|)(:|$)/.test(ownerIn(configs)) ? [] : [onlyIf('[ -e "$dir/member" ]', 'owns_files')]),
     `size=$(mib_of "$dir/member/snap/db") && has_room "$dir" ${WAL_MIB} "$PWD" "$size"`,
     'reaches_members',
     'is_local',

@@ -4,7 +4,7 @@
 forget_variables() {   # NAME..., of further variables that stay.
   local variable
   for variable in $(compgen -e); do
-    [[ " $* " != *" $variable "* ]] || continue
+    if [[ " $* " = *" $variable "* ]]; then continue; fi
     case $variable in
       ETCDCTL_USER | ETCDCTL_PASSWORD | ETCDCTL_*_TIMEOUT | ETCDCTL_INSECURE_* | *_proxy) ;;
       [a-z]* | ETCDCTL_* | ETCDUTL_* | BASH_ENV | BASH_COMPAT | CDPATH | EXECIGNORE) unset "$variable" ;;
@@ -18,6 +18,7 @@ clean_start() {   # NAME...
   forget_variables "$@"
   export -n SHELLOPTS BASHOPTS
   export ETCDCTL_CACERT ETCDCTL_CERT ETCDCTL_KEY
+  shopt -s extglob   # Without it, an old bash could not read as far as step 1, which names it.
   umask 022
   trap 'exit 130' INT
 }

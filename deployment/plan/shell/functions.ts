@@ -3,7 +3,8 @@
 // A .sh file below this folder has only comments and functions. A definition has one line, or ends with a line `}` or `)`.
 // The script leaves out the comments between them, and has a value in the place of each @NAME@. All functions keep these rules:
 // - A function that cannot find out what it is asked fails. A question with several answers prints its answer, so
-//   that a failure matches none of them.
+//   that a failure matches none of them. No caller takes a failure for an answer, and no pipeline hides one.
+// - Conditions are written with `if`, because operators read what runs as root. `|| return` only passes a failure on.
 // - A function can be called again, also after an interruption.
 // - A function that ends a step says why, and what to do, with `stop`.
 //

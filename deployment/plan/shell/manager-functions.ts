@@ -25,7 +25,7 @@ export function managerFunctions(manager: Manager, count: number | string, stops
     case 'static-pod':
       return read(['static-pod'], {MANIFEST: word(manager.manifest), PARKED: word(parkedPathOf(manager))});
     case 'compose':
-      return read(['compose'], {FILE: word(manager.file)});
+      return read(['compose']);
     case 'container':
       return read(['container'], {ENGINE: manager.engine});
     case 'stateful-set':

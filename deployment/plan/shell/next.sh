@@ -3,33 +3,52 @@
 
 is_shown() { [[ " ${shown[*]:-} " = *" $1 "* ]]; }
 
-is_past() { is_shown "$1" || is_done "$1"; }
-
 take_step() {
   (
-    choose_step "$1" && take_values "${given[@]}" || exit
-    is_open "$1" || take_values by_hand=   # Work by hand is confirmed only after a step has shown it.
+    choose_step "$1" || exit
+    take_values "${given[@]}" || exit
+    if ! is_open "$1"; then take_values by_hand=; fi   # Work by hand is confirmed only after a step has shown it.
     "$action"
   ) || return
-  [ "$action" = run_step ] || shown+=("$1")
+  if [ "$action" = show_step ]; then shown+=("$1"); fi
 }
 
-take_steps() {
-  local one; for one; do ! is_for "$one" "$name" || is_past "$one" || take_step "$one" || return; done
+take_stage() {   # A word of the route. It takes the steps that this machine has left.
+  local steps one
+  IFS=: read -r _ steps _ <<<"$1"
+  for one in $steps; do
+    if is_for "$one" "$name" && ! is_shown "$one" && ! is_done "$one"; then take_step "$one" || return; fi
+  done
 }
 
 begin_next() {   # NAME=VALUE...
-  shown=() given=("$@"); export ETCDCTL_ENDPOINTS=$client
-  { [ "$action" = show_step ] || { remember_values "$@" && is_alone; }; } && has_values && log_in
+  shown=() given=("$@")
+  export ETCDCTL_ENDPOINTS=$client
+  if [ "$action" = run_step ]; then
+    remember_values "$@" || return
+    is_alone || return
+    : >"$(notes)/next"
+  fi
+  has_values || return
+  log_in
 }
 
-go_to() { printf 'Next, on the machine of %s: bash %q next %q%s\n' "$1" "${0##*/}" "$1" "${2:+ $2}"; }
+go_to() {   # MEMBER [NAME=VALUE]. The file `next` has these arguments for a program, one on each line.
+  printf -v next_words ' %q' "$@"
+  printf 'Next, on the machine of %s: bash %q next%s\n' "$1" "${0##*/}" "$next_words"
+  if [ "$action" = run_step ]; then printf '%s\n' "$@" >"$(notes)/next"; fi
+}
 
 end_next() {
   local stage
-  [ "${#shown[@]}" = 0 ] || { echo 'Those are the last steps.'; return; }
+  if [ "${#shown[@]}" != 0 ]; then
+    echo 'Those are the last steps.'
+    return
+  fi
   echo 'All steps are done, on all machines.'
   for stage in "${route[@]}"; do
-    [[ $stage != later:* ]] || echo "Left for the next time that each member is stopped: step ${stage//[^0-9. ]/}."
+    if [[ $stage = later:* ]]; then
+      echo "Left for the next time that each member is stopped: step ${stage//[^0-9. ]/}."
+    fi
   done
 }

@@ -9,50 +9,78 @@
 # can get its old binary by mistake, and an upgrade can be tried again after its rollback. `mark` names a recovery and its machine.
 # `only` has a word STEP:NAME for each machine of a step that is not for all.
 
-is_among() { local one; for one in "${@:2}"; do [ "$one" != "$1" ] || return 0; done; false; }
+is_among() {   # WORD CHOICE...
+  local one
+  for one in "${@:2}"; do
+    if [ "$one" = "$1" ]; then return 0; fi
+  done
+  return 1
+}
 
 notes() { echo "$PWD/etcdsim-$plan-${name//\//%}"; }
 
 make_notes() {
-  private_folder "$(notes)" && [ -O "$(notes)" ] || stop "you do not own $(notes)." 'Use a folder of your own.'
+  if ! private_folder "$(notes)" || [ ! -O "$(notes)" ]; then
+    stop "$(notes) cannot be made, or you do not own it." 'Use a folder of your own.'
+  fi
 }
 
-machines_of() { local one; for one in "${only[@]}"; do [ "${one%%:*}" != "$1" ] || echo "${one#*:}"; done; }
+machines_of() {   # STEP. It prints nothing for a step of all machines.
+  local one
+  for one in "${only[@]}"; do
+    if [ "${one%%:*}" = "$1" ]; then echo "${one#*:}"; fi
+  done
+}
 
-is_for() { [ ! "$(machines_of "$1")" ] || is_among "$1:$2" "${only[@]}"; }
+is_for() { if [ "$(machines_of "$1")" ]; then is_among "$1:$2" "${only[@]}"; fi; }
 
-is_final() { [ "$mark" ] && [ -e "$dir/recovery-$mark/done-$1" ]; }
+is_final() { [[ $mark && -e $dir/recovery-$mark/done-$1 ]]; }
 
 was_done() {
-  local file; file=$(notes)/step-$1
-  is_final "$1" || { [ -e "$file" ] && [ "$(<"$file")" = "$dir $wal $client" ]; }
+  local file
+  file=$(notes)/step-$1
+  if is_final "$1"; then return 0; fi
+  [[ -e $file && $(<"$file") = "$dir $wal $client" ]]
 }
 
 is_open() {   # STEP [begun|failed|left]. Its last try has not ended.
-  ! is_final "$1" && [ -s "$(notes)/open-$1" ] && [[ ! $2 || $(<"$(notes)/open-$1") = "$2" ]]
+  local file
+  file=$(notes)/open-$1
+  if is_final "$1" || [ ! -s "$file" ]; then return 1; fi
+  [[ ! $2 || $(<"$file") = "$2" ]]
 }
 
-is_done() { was_done "$1" && ! is_open "$1"; }
+is_done() { if is_open "$1"; then return 1; else was_done "$1"; fi; }
 
 has_done() {   # STEP...
   local one
   for one; do
-    ! is_for "$one" "$name" || is_done "$one" || stop "the next step on $name is $one, not $now." || return
+    if is_for "$one" "$name" && ! is_done "$one"; then
+      stop "the next step on $name is $one, not $now."
+      return
+    fi
   done
 }
 
 leave_failures() {
   local file
-  for file in "$(notes)"/open-*; do ! is_open "${file##*-}" failed || echo left >"$file" || return; done
+  for file in "$(notes)"/open-*; do
+    if is_open "${file##*-}" failed; then echo left >"$file" || return; fi
+  done
 }
 
 holds() {   # STATE [and STATE]...
-  local word reason; local -a one_state=()
+  local word reason
+  local -a one_state=()
   for word in "$@" and; do
-    [ "$word" = and ] || { one_state+=("$word"); continue; }
-    [ "${#one_state[@]}" = 0 ] || reason=$("${one_state[@]}" 2>&1) ||
-      { echo "${reason:-Not yet: ${one_state[0]//_/ }.}"; return 1; }
-    one_state=()
+    if [ "$word" != and ]; then
+      one_state+=("$word")
+    elif [ "${#one_state[@]}" = 0 ] || reason=$("${one_state[@]}" 2>&1); then
+      one_state=()
+    else
+      echo "${reason:-Not yet: ${one_state[0]//_/ }.}"
+      return 1
+    fi
   done
 }
 
@@ -61,31 +89,52 @@ can_start() { within "the state that step $now starts from" holds "${from[@]}" 3
 
 starts_from() {
   from=("$@")
-  { [ "$failed" = stops ] || leave_failures; } && can_start || return
-  phase=begun; echo begun >"$(notes)/open-$now" && { [ "$now" = 1 ] || has_owner; }
+  if [ "$failed" != stops ]; then leave_failures || return; fi
+  can_start || return
+  phase=begun
+  echo begun >"$(notes)/open-$now" || return
+  if [ "$now" != 1 ]; then has_owner; fi
 }
 
 leaves() { within "the state that step $now leaves" holds "$@"; }
 
 begin() {   # STEP [MEMBER...]
-  now=$1 phase=refused work=${mark:+$dir/recovery-$mark}; export ETCDCTL_ENDPOINTS=$client
-  [ $# = 1 ] || is_among "$name" "${@:2}" || stop "these commands are for ${*:2}, and not for $name." || return
+  now=$1 phase=refused work=${mark:+$dir/recovery-$mark}
+  export ETCDCTL_ENDPOINTS=$client
+  if [ $# != 1 ] && ! is_among "$name" "${@:2}"; then
+    stop "these commands are for ${*:2}, and not for $name."
+    return
+  fi
   make_notes || return
-  ! is_final "$now" || { phase=over; return 1; }
+  if is_final "$now"; then
+    phase=over
+    return 1
+  fi
 }
 
 note_done() {
-  if [[ $now != 1 && $mark && -d $work && $(machines_of "$now") ]]; then : >"$work/done-$now"
-  else echo "$dir $wal $client" >"$(notes)/step-$now"; fi && : >"$(notes)/open-$now"
+  if [[ $now != 1 && $mark && -d $work && $(machines_of "$now") ]]; then
+    : >"$work/done-$now" || return
+  else
+    echo "$dir $wal $client" >"$(notes)/step-$now" || return
+  fi
+  : >"$(notes)/open-$now"
 }
 
 end() {
-  local code=$? was=$phase; phase=''
+  local code=$? was=$phase
+  phase=''
   case $was/$code in
-    begun/0) note_done && report_success || return ;;
+    begun/0)
+      if ! note_done || ! report_success; then
+        stop "the end of step $now could not be noted on $name." 'Run the command again.'
+        return
+      fi ;;
     begun/*)
-      echo failed >"$(notes)/open-$now"; report_failure
-      stop "step $now has not ended on $name." 'Correct what is named above, and run it again.'; return ;;
+      echo failed >"$(notes)/open-$now"
+      report_failure
+      stop "step $now has not ended on $name." 'Correct what is named above, and run it again.'
+      return ;;
     over/*) ;;
     *) return 1 ;;
   esac

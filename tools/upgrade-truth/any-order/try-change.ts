@@ -24,6 +24,9 @@ const LEASE_SECONDS = 260;
 /** The STOPs with which `next` leaves a rollback to the operator. */
 const GONE_BACK = /which goes back|After a rollback|also after a rollback/;
 
+/** No state is checked, which the trial must notice. */
+const withoutStates = (script: string): string => script.replace(/^main "\$@"$/m, 'holds() { true; }\n$&');
+
 class Trial {
   private readonly cluster: RealMachines;
   private readonly change: Change;
@@ -37,7 +40,7 @@ class Trial {
     this.cluster = cluster;
     this.change = change;
     this.score = score;
-    this.desk = new UpgradeDesk(cluster, change, withoutRule);
+    this.desk = new UpgradeDesk(cluster, change, (script) => (withoutRule ? withoutStates(script) : script));
     this.client = new Client(cluster, cluster.members, this.writer);
     if (cluster.members.length === 1) this.client.allowDowntime();
     // The restore has no consent to lose writes, so none of its steps may stop a member.

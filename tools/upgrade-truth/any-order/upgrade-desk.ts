@@ -20,8 +20,10 @@ import type {Workplace} from './workplace.ts';
 
 const ETCDCTL_SECONDS = 8;
 
+type Route = Pick<Change, 'past' | 'restartsFirst'>;
+
 /** The steps as `upgrade` prints them, without its search for problems, which takes longer than the whole trial. */
-function runbookOf(cluster: RealMachines, {past, restartsFirst}: Change): Runbook {
+function runbookOf(cluster: RealMachines, {past, restartsFirst}: Route): Runbook {
   const configs = readConfigs([...new Set(cluster.members.map(({givenPath}) => givenPath))]);
   const {flags} = flagsOfConfigs(configs, [past.created]);
   const facts = {sources: [], cannotShow: [], hasAuth: cluster.password !== undefined};
@@ -49,12 +51,11 @@ export class UpgradeDesk implements Workplace {
   private readonly tools: string;
   private readonly shells = new Map<RealMachine, Shell>();
 
-  /** `withoutRule`: no state is checked, which the trial must notice. */
-  constructor(cluster: RealMachines, change: Change, withoutRule: boolean) {
+  /** `amend`: changes the text of the script. */
+  constructor(cluster: RealMachines, change: Route, amend: (script: string) => string) {
     this.cluster = cluster;
     this.runbook = runbookOf(cluster, change);
-    const {lines} = scriptOf(this.runbook);
-    this.script = lines.toSpliced(-1, 0, ...(withoutRule ? ['holds() { true; }'] : [])).join('\n');
+    this.script = amend(scriptOf(this.runbook).lines.join('\n'));
     this.used = [...cluster.members];
     this.tools = installTools(cluster);
   }

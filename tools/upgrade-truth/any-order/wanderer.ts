@@ -7,7 +7,7 @@ import type {Random} from '../../../base/random.ts';
 import type {RealMachine} from '../machines.ts';
 import type {Score} from '../outages/score.ts';
 import {percent} from '../past.ts';
-import {noteIn, type Result, stopIn} from '../shell.ts';
+import {EXIT_ELSEWHERE, noteIn, type Result, stopIn} from '../shell.ts';
 import {RealFailure} from '../waiting.ts';
 import {Witness} from './witness.ts';
 import {stagesIn, type Workplace} from './workplace.ts';
@@ -81,8 +81,8 @@ export class Wanderer {
     let action: Action = {machine: this.random.pick(this.place.used), step: 'next', values: []};
     for (let count = 0; count < COMMAND_COUNT_MAX; count++) {
       const {code, output} = await this.complete(action);
-      if (output.includes('All steps are done, on all machines.')) return undefined;
-      if (code === 0 && this.advice !== undefined) action = this.advice;
+      if (code === 0) return undefined;
+      if (code === EXIT_ELSEWHERE && this.advice !== undefined) action = this.advice;
       else if (code === 1) return {stop: stopIn(output), machine: action.machine};
       else throw new RealFailure('command', `next does not end on ${action.machine.name}: ${output.slice(-400)}`);
     }

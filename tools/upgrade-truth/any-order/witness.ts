@@ -3,7 +3,7 @@ import {readdirSync} from 'node:fs';
 import {base64, call, http} from '../clients.ts';
 import type {RealMachine} from '../machines.ts';
 import type {Score} from '../outages/score.ts';
-import type {Result} from '../shell.ts';
+import {EXIT_ELSEWHERE, type Result} from '../shell.ts';
 import {type Stage, stagesIn, type Workplace} from './workplace.ts';
 
 /** A member has had this long to come to a state of the cluster. */
@@ -41,7 +41,7 @@ export class Witness {
   async judge(results: readonly (readonly [RealMachine, Result])[]): Promise<void> {
     const isFirstTime = results.map(([machine, {output}]) => !this.hasDone(machine, doneIn(output).at(-1) ?? ''));
     for (const [machine, {code, output}] of results) {
-      const isInterrupted = code !== 0 && code !== 1;
+      const isInterrupted = code !== 0 && code !== 1 && code !== EXIT_ELSEWHERE;
       const begun = isInterrupted ? (output.match(/(?<=^Step )[\d.]+(?=: )/gm) ?? []) : [];
       for (const step of [...doneIn(output), ...begun]) this.perhapsDone.add(`${step} ${machine.name}`);
     }
@@ -50,7 +50,8 @@ export class Witness {
       // A recovery does not run a step again, so its state can have ended since.
       const hasRun = isFirstTime[at] === true || !this.stages.some(({scope}) => scope === 'offline');
       const last = doneIn(output).at(-1);
-      if (code === 0 && last !== undefined && hasRun && results.length === 1) await this.judgeStates(machine, last);
+      if ((code === 0 || code === EXIT_ELSEWHERE) && last !== undefined && hasRun && results.length === 1)
+        await this.judgeStates(machine, last);
     }
   }
 

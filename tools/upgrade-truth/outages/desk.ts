@@ -32,9 +32,15 @@ export class Desk implements Workplace {
   private readonly shells = new Map<RealMachine, Shell>();
   private readonly settings = new Map<RealMachine, Settings>();
 
-  constructor(cluster: RealMachines, machines: readonly RealMachine[], {script, members, overview}: RecoveryAnswer) {
+  /** `amend`: changes the text of the script. */
+  constructor(
+    cluster: RealMachines,
+    machines: readonly RealMachine[],
+    {script, members, overview}: RecoveryAnswer,
+    amend = (text: string): string => text,
+  ) {
     this.cluster = cluster;
-    this.script = readFileSync(resolve(cluster.site.root, must(script, 'steps have a script')), 'utf8');
+    this.script = amend(readFileSync(resolve(cluster.site.root, must(script, 'steps have a script')), 'utf8'));
     this.names = new Map(machines.map((one) => [one, members.find(({peerUrl}) => peerUrl === one.peerUrl)?.name]));
     this.turns = overview
       .flatMap((step, at) => step.members.map((name) => ({number: at + 1, machine: this.machineNamed(name)})))

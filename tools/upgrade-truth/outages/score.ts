@@ -36,14 +36,22 @@ const ANY_ORDER_RULES = {
   state: 'a step that is done has left its state',
   oneDown: 'only one member is down at a time',
   quorum: OUTAGE_RULES.quorum,
-  writes: 'a change of the release loses no acknowledged write',
+  writes: 'the steps lose no acknowledged write',
   prediction: OUTAGE_RULES.prediction,
   next: 'next finishes, or says why it cannot',
   lock: 'the lock is gone in the end, or when its lease ends',
   end: OUTAGE_RULES.end,
 };
 
-const RULES = {...OUTAGE_RULES, ...DIVERGENCE_RULES, ...ANY_ORDER_RULES};
+const FAILING_RULES = {
+  quorum: OUTAGE_RULES.quorum,
+  writes: ANY_ORDER_RULES.writes,
+  refusal: 'a step that must be refused is refused, whichever command fails',
+  next: ANY_ORDER_RULES.next,
+  leftovers: 'no unit stays stopped, and no long lease is left without a key',
+};
+
+const RULES = {...OUTAGE_RULES, ...DIVERGENCE_RULES, ...ANY_ORDER_RULES, ...FAILING_RULES};
 export type Rule = keyof typeof RULES;
 
 const OUTAGE_EVENTS = [
@@ -102,6 +110,7 @@ const SUMMARIES = {
   outages: {rules: OUTAGE_RULES, events: OUTAGE_EVENTS},
   diverged: {rules: DIVERGENCE_RULES, events: DIVERGENCE_EVENTS},
   'any-order': {rules: ANY_ORDER_RULES, events: ANY_ORDER_EVENTS},
+  failing: {rules: FAILING_RULES, events: []},
 };
 export type KindOfTrial = keyof typeof SUMMARIES;
 
@@ -152,8 +161,7 @@ export function summaryLines(scores: readonly Score[], kind: KindOfTrial = 'outa
     return row(event, times);
   };
   return [
-    'Trials in which this has occurred:',
-    ...events.map(eventRow),
+    ...(events.length === 0 ? [] : ['Trials in which this has occurred:', ...events.map(eventRow)]),
     'Trials in which a rule holds, of those in which it was put to the test:',
     ...ruleRows,
     `${count(({isRight}) => isRight)} of ${scores.length} trials are right, and ${count(({problem}) => problem !== undefined)} could not be tried to the end`,

@@ -192,7 +192,8 @@ export class PodOperator {
   /** The step must succeed. */
   async run(machine: Machine, step: string, changes?: Changes): Promise<string> {
     const {code, output} = await this.attempt(machine, step, changes);
-    if (code !== 0) throw new Error(output);
+    // With 3, next names another machine.
+    if (code !== 0 && code !== 3) throw new Error(output);
     return output;
   }
 

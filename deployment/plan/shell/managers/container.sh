@@ -6,7 +6,10 @@ member_log() { @ENGINE@ logs --tail @LOG_LINES@ "$container"; }
 
 has_stopped() { is_stopped; }
 
-stop_member() { @ENGINE@ stop "$container" && within "$name to stop" has_stopped; }
+stop_member() {
+  @ENGINE@ stop "$container" || return
+  within "$name to stop" has_stopped
+}
 
 start_member() { unless_running @ENGINE@ start "$container"; }
 

@@ -5,8 +5,9 @@
 spec_of() { @KUBECTL@ get statefulset @SET@ -o "jsonpath={.spec.$1}"; }
 
 knows_member() {
-  local policy; policy=$(spec_of persistentVolumeClaimRetentionPolicy.whenScaled) || return
-  [ "$policy" != Delete ] || stop 'scaling down would delete the volumes.' 'Set whenScaled to Retain.'
+  local policy
+  policy=$(spec_of persistentVolumeClaimRetentionPolicy.whenScaled) || return
+  if [ "$policy" = Delete ]; then stop 'scaling down would delete the volumes.' 'Set whenScaled to Retain.'; fi
 }
 
 member_log() { @KUBECTL@ logs --tail @LOG_LINES@ "$pod"; }
@@ -24,16 +25,20 @@ delete_pod() { @KUBECTL@ delete pod "$pod" --ignore-not-found; }
 # With OrderedReady, which is the default, the controller creates a pod only while all pods before it are ready, and it
 # replaces no pod that is not ready (Kubernetes: "StatefulSets", "Forced rollback").
 may_scale_up() {
-  local policy probes; policy=$(spec_of podManagementPolicy) || return
-  [ "$policy" != Parallel ] || return 0
-  probes=$(spec_of 'template.spec.containers[*].readinessProbe') &&
-    probes+=$(spec_of 'template.spec.containers[*].startupProbe') || return
-  [ ! "$probes" ] || stop 'with OrderedReady, the other pods would wait for the first, which has no quorum.' \
-    'Remove readinessProbe and startupProbe from the template of the StatefulSet, until the end.'
+  local policy probes
+  policy=$(spec_of podManagementPolicy) || return
+  if [ "$policy" = Parallel ]; then return 0; fi
+  probes=$(spec_of 'template.spec.containers[*].readinessProbe') || return
+  probes+=$(spec_of 'template.spec.containers[*].startupProbe') || return
+  if [ "$probes" ]; then
+    stop 'with OrderedReady, the other pods would wait for the first, which has no quorum.' \
+      'Remove readinessProbe and startupProbe from the template of the StatefulSet, until the end.'
+  fi
 }
 
 scale_up() {
-  local count; count=@COUNT@
-  [ "$count" = 1 ] || may_scale_up || return
+  local count
+  count=@COUNT@ || return
+  if [ "$count" != 1 ]; then may_scale_up || return; fi
   @KUBECTL@ scale statefulset @SET@ --replicas="$count"
 }

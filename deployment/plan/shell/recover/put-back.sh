@@ -2,48 +2,71 @@
 # `etcdctl txn` reads Go's string literals, and `-w fields` prints them, so a key or a value can have any bytes.
 
 unless_changed() {   # KEY REVISION REQUEST NAME
-  local said; said=$(printf 'mod(%s) = "%s"\n\n%s\n\n\n' "$1" "$2" "$3" | etcdctl txn) || return
-  if [[ $said = SUCCESS* ]]; then echo "Put back: $4"; else echo "Skipped, because it was written since: $4"; fi
+  local said
+  said=$(printf 'mod(%s) = "%s"\n\n%s\n\n\n' "$1" "$2" "$3" | etcdctl txn) || return
+  case $said in
+    SUCCESS*) echo "Put back: $4" ;;
+    FAILURE*) echo "Skipped, because it was written since: $4" ;;
+    *) return 1 ;;
+  esac
 }
 
 put_deleted_keys() {   # REVISION RANGE...
-  local keys key value; keys=$(slowly etcdctl get --keys-only -w fields --rev "$@") || return
+  local keys key said value
+  keys=$(slowly etcdctl get --keys-only -w fields --rev "$@") || return
   while IFS= read -r key; do
-    [[ $key = '"Key" : '* ]] || continue; key=${key#* : }
-    value=$(printf '\nget --rev %s -- %s\n\n\n' "$1" "$key" | etcdctl txn -w fields | grep -a '^"Value" : ') &&
-      unless_changed "$key" 0 "put -- $key ${value#* : }" "$key" || return
+    if [[ $key != '"Key" : '* ]]; then continue; fi
+    key=${key#* : }
+    said=$(printf '\nget --rev %s -- %s\n\n\n' "$1" "$key" | etcdctl txn -w fields) || return
+    value=$(value_in Value "$said") || return
+    unless_changed "$key" 0 "put -- $key $value" "$key" || return
   done <<<"$keys"
 }
 
 saved_field() {
   local pattern="\"$1\": *\"?([^\",}]*)"
-  [[ $line =~ $pattern ]] || stop "a line of $saved_keys has no $1." 'Only remove whole lines.' || return
-  echo "${BASH_REMATCH[1]}"
+  if [[ $line =~ $pattern ]]; then
+    echo "${BASH_REMATCH[1]}"
+  else
+    stop "a line of $saved_keys has no $1." 'Only remove whole lines.'
+  fi
 }
 
 saved_name() {
   local pattern='"name": *"(([^"\]|\\.)*)"'
-  [[ $line =~ $pattern ]] && printf '%s\n' "${BASH_REMATCH[1]}"
+  if [[ $line =~ $pattern ]]; then printf '%s\n' "${BASH_REMATCH[1]}"; fi
 }
 
 saved_bytes() (   # In a subshell.
-  set -o pipefail; saved_field "$1" | base64 -d | od -An -v -tx1 | escaped
+  set -o pipefail
+  saved_field "$1" | base64 -d | od -An -v -tx1 | escaped
 )
 
+put_saved_key() {   # That of `line`.
+  local key kept fate value
+  key=$(saved_bytes key) || return
+  kept=$(saved_field keptRevision) || return
+  fate=$(saved_field fate) || return
+  if [[ $fate = lost || $fate = taken-back ]]; then
+    value=$(saved_bytes value) || return
+    unless_changed "\"$key\"" "$kept" "put -- \"$key\" \"$value\"" "$(saved_name)"
+  elif [ "$fate" = brought-back ]; then
+    unless_changed "\"$key\"" "$kept" "del -- \"$key\"" "$(saved_name)"
+  fi
+}
+
 put_saved_keys() {
-  local line key kept request; [ -r "$saved_keys" ] || stop "$saved_keys is missing in $PWD." || return
+  local line
+  if [ ! -r "$saved_keys" ]; then
+    stop "$saved_keys is missing in $PWD."
+    return
+  fi
   while read -r line || [ "$line" ]; do
     case $line in
-      '') continue ;;
-      *'"lease":'*) echo "Skipped, because it has a lease: $(saved_name)"; continue ;;
-      *'"mayBeOlder":'*) echo "Skipped, because its value may be older: $(saved_name)"; continue ;;
+      '') ;;
+      *'"lease":'*) echo "Skipped, because it has a lease: $(saved_name)" ;;
+      *'"mayBeOlder":'*) echo "Skipped, because its value may be older: $(saved_name)" ;;
+      *) put_saved_key || return ;;
     esac
-    key=$(saved_bytes key) && kept=$(saved_field keptRevision) || return
-    case $(saved_field fate) in
-      lost | taken-back) request="put -- \"$key\" \"$(saved_bytes value)\"" || return ;;
-      brought-back) request="del -- \"$key\"" ;;
-      *) continue ;;
-    esac
-    unless_changed "\"$key\"" "$kept" "$request" "$(saved_name)" || return
   done <"$saved_keys"
 }

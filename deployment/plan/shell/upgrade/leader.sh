@@ -1,27 +1,33 @@
 # deployment/plan/shell/upgrade/leader.sh: the leader goes last.
 
-name_leader() {   # The member on this machine may have been removed.
-  local id line; id=$(on_url "$all" field Leader) && line=$(on_url "$all" listed_as "$(printf %x "$id")")
-  awk -F', ' '{print "The leader is " ($3 ? $3 : $4 ? $4 : "not known") "."}' <<<"$line"
+name_of() {   # FIELD OTHERWISE. Prints the name of the member with that id. It only goes into a message.
+  local id line found=''
+  if id=$(id_of "$1") && line=$(listed_as "$id"); then found=$(column_of 3 "$line"); fi
+  echo "${found:-$2}"
 }
 
-name_at() {   # URL. Without a name in the list, it prints the URL.
-  local id line; id=$(on_url "$1" field MemberID) && line=$(listed_as "$(printf %x "$id")")
-  awk -F', ' -v url="$1" '{print ($3 ? $3 : url)}' <<<"$line"
-}
+# The member on this machine may have been removed.
+name_leader() { echo "The leader is $(on_url "$all" name_of Leader 'not known')."; }
 
 is_in_order() {   # RELEASE. may_restart notices a member that does not answer.
-  local state id leader url found waiting=''; ! is_in_turn || return 0; state=$(own_state) || return
-  [ "$state" = serving ] || return 0
-  id=$(field MemberID) && leader=$(field Leader) && found=$(field Version) || return
-  [[ $id = "$leader" && $found != "\"$1\"" ]] || return 0
+  local state id leader url found waiting=''
+  if is_in_turn; then return 0; fi
+  state=$(own_state) || return
+  if ! may_serve "$state"; then return 0; fi
+  id=$(field MemberID) || return
+  leader=$(field Leader) || return
+  found=$(field Version) || return
+  if [[ $id != "$leader" || $found = "\"$1\"" ]]; then return 0; fi
   for url in ${all//,/ }; do
-    [[ $url != "$client" && $(port_state "$url") = open ]] || continue
-    found=$(on_url "$url" field Version) || continue
-    [ "$found" = "\"$1\"" ] || waiting+=" $(name_at "$url")"
+    if [ "$url" = "$client" ]; then continue; fi
+    found=$(if_up "$url" field Version) || return
+    if [[ $found && $found != "\"$1\"" ]]; then waiting+=" $(on_url "$url" name_of MemberID "$url")"; fi
   done
-  [ "$waiting" ] || return 0
-  [ "$order" = any ] || stop "$name is the leader, and goes last. First take:$waiting" \
-    'To accept one more election, set order=any.' || return
-  echo "$name is the leader, and does not go last. That can cost one more election." >&3
+  if [ ! "$waiting" ]; then
+    return 0
+  elif [ "$order" = any ]; then
+    echo "$name is the leader, and does not go last. That can cost one more election." >&3
+  else
+    stop "$name is the leader, and goes last. First take:$waiting" 'To accept one more election, set order=any.'
+  fi
 }

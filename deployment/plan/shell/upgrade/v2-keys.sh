@@ -6,12 +6,21 @@ v2() {
     ETCDCTL_KEY_FILE=$ETCDCTL_KEY etcdctl "$@"
 }
 
-save_v2_keys() {
+save_v2_keys() (   # In a subshell.
   local url=${http:-$client}
-  (umask 077 && fetch "${url%%,*}/v2/keys/?recursive=true" >v2-keys.part) && move_file v2-keys.part v2-keys.json
-}
+  umask 077
+  fetch "${url%%,*}/v2/keys/?recursive=true" >v2-keys.part || exit
+  move_file v2-keys.part v2-keys.json
+)
 
 delete_v2_keys() {
-  local keys key; [ -s v2-keys.json ] || stop 'v2-keys.json is missing.' || return
-  keys=$(v2 ls /) && while IFS= read -r key; do [ ! "$key" ] || v2 rm --recursive "$key" || return; done <<<"$keys"
+  local keys key
+  if [ ! -s v2-keys.json ]; then
+    stop 'v2-keys.json is missing.'
+    return
+  fi
+  keys=$(v2 ls /) || return
+  while IFS= read -r key; do
+    if [ "$key" ]; then v2 rm --recursive "$key" || return; fi
+  done <<<"$keys"
 }
