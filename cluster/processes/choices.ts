@@ -3,7 +3,7 @@
 import {z} from 'zod';
 import type {Random} from '../../base/random.ts';
 import {memberName} from '../faults/fault-schema.ts';
-import {type PlannedCall, type RequestGroup, requestCountOf} from '../requests/request-schema.ts';
+import {type PlannedCall, requestCountOf} from '../requests/request-schema.ts';
 import {hasRepeatedCall} from './repetition.ts';
 
 const DAMAGE_NAMES = ['changed-bit', 'missing-wal-file', 'missing-database'] as const;
@@ -27,11 +27,6 @@ export const examinationSchema = z.strictObject({
 });
 
 export type Choices = z.infer<typeof examinationSchema>;
-
-export interface MemoryChoice<Group> {
-  readonly group: Group;
-  readonly how: NonNullable<RequestGroup['measuresMemory']>;
-}
 
 /** The wait is expensive, so only one run of so many makes it for a warning. */
 const WARNING_ONE_IN = 4;
@@ -60,16 +55,14 @@ export function drawChoices(voters: readonly string[], random: Random): Choices 
     : {...common, alone: ofDuties.pick(others)};
 }
 
-/** Undefined: this run measures none. */
-export function drawMemoryChoice<Group extends {readonly calls: readonly PlannedCall[]}>(
+/** Undefined: this run measures the memory of none. */
+export function drawMeasuredGroup<Group extends {readonly calls: readonly PlannedCall[]}>(
   groups: readonly Group[],
   processCount: number,
   random: Random,
-): MemoryChoice<Group> | undefined {
+): Group | undefined {
   const fitting = groups.filter(
     (group) => requestCountOf([group]) <= RECORDED_REQUESTS_MAX && hasRepeatedCall(group.calls),
   );
-  const own = random.stream('leaks');
-  if (fitting.length === 0 || own.below(MEMORY_ONE_IN * processCount) > 0) return undefined;
-  return {group: own.pick(fitting), how: own.pick(['cut-off', 'healthy'] as const)};
+  return fitting.length === 0 || random.below(MEMORY_ONE_IN * processCount) > 0 ? undefined : random.pick(fitting);
 }

@@ -7,7 +7,6 @@ import {MissingProgram} from '../../base/input-error.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import {votersOf} from '../experiments/reset.ts';
 import type {Action, ActionLog, GroupAction} from './action-log.ts';
-import type {MemoryChoice} from './choices.ts';
 import {type Interval, steadyGrowth} from './growth.ts';
 import {type Holdings, holdingsOf, raftIndexOf, type Wanted} from './holdings.ts';
 import {canBeRepeated, describe, leave, type Repeated, repeat} from './repetition.ts';
@@ -52,18 +51,20 @@ function* suspectedTrial(site: ProcessSite, log: ActionLog): Fiber<Trial | undef
   return actions.length === 0 ? undefined : {actions, processes, wanted: {gauges, memory: false}};
 }
 
-function memoryTrial(site: ProcessSite, {group, how}: MemoryChoice<GroupAction>): Trial {
+function memoryTrial(site: ProcessSite, group: GroupAction): Trial {
   const processes = examinedIn(site).filter(({subject: {member}}) => member === undefined || member === group.member);
   // A client or proxy would take the requests to another member.
-  const isCutOff = how === 'cut-off' && site.intermediary === undefined && votersOf(site.members).length > 1;
+  const isCutOff =
+    group.measuresMemory === 'cut-off' && site.intermediary === undefined && votersOf(site.members).length > 1;
   return {actions: [group], isCutOff, processes, wanted: {gauges: true, memory: true}};
 }
 
-/** What the plan asks for comes first. `drawn` is for a run without a suspicion. */
-function* trialOf(site: ProcessSite, log: ActionLog, drawn?: MemoryChoice<GroupAction>): Fiber<Trial | undefined> {
-  const group = log.groups.find(({measuresMemory}) => measuresMemory !== undefined);
-  if (group?.measuresMemory !== undefined) return memoryTrial(site, {group, how: group.measuresMemory});
-  return (yield* suspectedTrial(site, log)) ?? (drawn && memoryTrial(site, drawn));
+/** `drawn` is for a plan that marks no group, and for a run without a suspicion. */
+function* trialsOf(site: ProcessSite, log: ActionLog, drawn: GroupAction | undefined): Fiber<Trial[]> {
+  const suspected = yield* suspectedTrial(site, log);
+  const marked = log.groups.find(({measuresMemory}) => measuresMemory !== undefined);
+  const measured = marked ?? (suspected === undefined ? drawn : undefined);
+  return [measured && memoryTrial(site, measured), suspected].filter((trial) => trial !== undefined);
 }
 
 const intervalsOf = ({wanted}: Trial): readonly number[] => (wanted.memory ? INTERVALS_OF_MEMORY : INTERVALS);
@@ -179,18 +180,21 @@ export interface LeaksResult {
   readonly isComplete: boolean;
 }
 
-export function* findLeaks(site: ProcessSite, log: ActionLog, drawn?: MemoryChoice<GroupAction>): Fiber<LeaksResult> {
+export function* findLeaks(site: ProcessSite, log: ActionLog, drawn: GroupAction | undefined): Fiber<LeaksResult> {
   yield* leave(site);
   const all = examinedIn(site);
-  const isReadable =
+  let isComplete =
     all.length === processesOf(site).length && all.every(({inspection}) => inspection.goroutines() !== undefined);
-  const trial = yield* trialOf(site, log, drawn);
-  if (trial === undefined) return {findings: [], isComplete: isReadable};
-  try {
-    const {findings, isComplete} = yield* leaksIn(site, trial);
-    return {findings, isComplete: isComplete && isReadable};
-  } catch (error) {
-    if (!(error instanceof MissingProgram)) throw error;
-    return {findings: [], isComplete: false};
+  for (const trial of yield* trialsOf(site, log, drawn)) {
+    try {
+      const result = yield* leaksIn(site, trial);
+      isComplete &&= result.isComplete;
+      // The next trial would mostly find the same leak again.
+      if (result.findings.length > 0) return {findings: result.findings, isComplete};
+    } catch (error) {
+      if (!(error instanceof MissingProgram)) throw error;
+      isComplete = false;
+    }
   }
+  return {findings: [], isComplete};
 }

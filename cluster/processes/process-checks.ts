@@ -24,7 +24,7 @@ import type {SimulatedCluster} from '../simulated/simulated-cluster.ts';
 import {ActionLog} from './action-log.ts';
 import {probeBlockedLog} from './blocked-log.ts';
 import {BusyProcesses} from './busy-processes.ts';
-import {type Choices, drawChoices, drawMemoryChoice, voterNamed} from './choices.ts';
+import {type Choices, drawChoices, drawMeasuredGroup, voterNamed} from './choices.ts';
 import {DocumentedResponses} from './documented-responses.ts';
 import {Duties} from './duties.ts';
 import {findLeaks} from './leaks.ts';
@@ -38,7 +38,7 @@ const MEMORY_BYTES_MAX = 1_400 * 2 ** 20;
 /** That of gRPC. Sending takes no virtual time, so a stream without an end would fill any larger one before its client can leave. */
 const WINDOW_BYTES = 65_535;
 /** The examination waits at most so often for all timeouts, and for a call. */
-const WAITS_MAX = 12;
+const WAITS_MAX = 16;
 
 /** A parser can swallow a timeout and read again, so a connection may need several. */
 const TIMEOUTS_MAX = 5;
@@ -195,7 +195,8 @@ export class ProcessChecks {
     findings.push(...(yield* connectionsKeptOpen(site, rude, choices)));
     this.during = 'the repetition of some actions';
     const groups = this.scene.choices === undefined ? this.log.groups : [];
-    const leaks = yield* findLeaks(site, this.log, drawMemoryChoice(groups, processesOf(site).length, random));
+    const drawn = drawMeasuredGroup(groups, processesOf(site).length, random.stream('leaks'));
+    const leaks = yield* findLeaks(site, this.log, drawn);
     findings.push(...leaks.findings);
     if (!leaks.isComplete) leftOut.push('leaks');
     this.during = 'its shutdown';

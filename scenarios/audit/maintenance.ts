@@ -129,7 +129,9 @@ export class MaintenanceAudit implements Audit {
     const got = [status.leader, status.raftTerm, status.isLearner, status.version.split('.', 2).join('.')];
     const expected = [leader, status.header?.raftTerm, false, minorOf(release)];
     expectEqual('status-fields', what('leader, term, learner and version'), got, expected);
-    expectBetween('status-size', what('the size in use'), status.dbSizeInUse, 2 * VALUE.length, status.dbSize);
+    // A member reads the two sizes one after the other, and a commit can come between.
+    const {dbSize, dbSizeInUse} = status.dbSizeInUse > status.dbSize ? yield* ask() : status;
+    expectBetween('status-size', what('the size in use'), dbSizeInUse, 2 * VALUE.length, dbSize);
     const unapplied = function* (): Fiber<number> {
       const {raftIndex, raftAppliedIndex} = yield* ask();
       return raftIndex - raftAppliedIndex;

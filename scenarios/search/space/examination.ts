@@ -1,16 +1,26 @@
 // scenarios/search/space/examination.ts: writes into a complete plan what the examination of its processes tests.
 import type {Random} from '../../../base/random.ts';
-import {drawChoices, drawMemoryChoice} from '../../../cluster/processes/choices.ts';
+import {drawChoices, drawMeasuredGroup} from '../../../cluster/processes/choices.ts';
+import {isWrite} from '../../../cluster/requests/request-contents.ts';
+import {apiCallsOf, type RequestGroup} from '../../../cluster/requests/request-schema.ts';
 import {joiningNames} from '../../../cluster/steps/steps.ts';
 import {initialNames, type Plan} from '../../plan/plan-schema.ts';
 
+/** Marks at most one group. One that waits for a state may never be sent. */
+function withMeasuredGroup({requests = [], through, cluster}: Plan, random: Random): RequestGroup[] {
+  const certain = requests.filter(({when}) => when === undefined);
+  // Only the member that is cut off is measured, and writes are what it cannot finish.
+  const canBeCutOff = through === undefined && cluster.memberCount > 1;
+  const writing = canBeCutOff ? certain.filter((group) => apiCallsOf([group]).some(isWrite)) : [];
+  const cutOff = drawMeasuredGroup(writing, 1, random);
+  const chosen = cutOff ?? drawMeasuredGroup(certain, cluster.memberCount + Number(through !== undefined), random);
+  const measuresMemory = cutOff === undefined ? 'healthy' : 'cut-off';
+  return requests.map((group) => (group === chosen ? {...group, measuresMemory} : group));
+}
+
 export function withExamination(plan: Plan, random: Random): Plan {
   if (plan.checksProcesses !== true) return plan;
-  const {requests = [], through, steps} = plan;
   const names = initialNames(plan);
-  const examination = drawChoices([...names, ...joiningNames(steps, names)], random);
-  const memory = drawMemoryChoice(requests, names.length + Number(through !== undefined), random);
-  if (memory === undefined) return {...plan, examination};
-  const marked = requests.map((group) => (group === memory.group ? {...group, measuresMemory: memory.how} : group));
-  return {...plan, examination, requests: marked};
+  const examination = drawChoices([...names, ...joiningNames(plan.steps, names)], random);
+  return {...plan, examination, ...(plan.requests && {requests: withMeasuredGroup(plan, random.stream('memory'))})};
 }
