@@ -63,6 +63,13 @@ export const HOLDERS: readonly Holder[] = [
     isByChance: true,
   },
   {
+    what: 'the last message of a gRPC connection',
+    holds: 'objects',
+    stack: /\bgrpc\.encode\b/,
+    bound: [4, 'connection'],
+    source: 'gRPC: loopyWriter',
+  },
+  {
     what: 'the raft log in memory, until it is compacted',
     holds: 'objects',
     stack:
@@ -111,13 +118,6 @@ export const HOLDERS: readonly Holder[] = [
     stack: /\bcache\.\(\*(?:store|demux)\)\.|\.serveWatchClient\b/,
     bound: [2_048 * OBJECTS_OF_ENTRY, 'cache'],
     source: 'etcd: HistoryWindowSize in cache/config.go',
-  },
-  {
-    what: 'the last message of a gRPC connection',
-    holds: 'objects',
-    stack: /\bgrpc\.encode\b/,
-    bound: [4, 'connection'],
-    source: 'gRPC: loopyWriter',
   },
   {
     what: 'the workers of a pipeline, for a peer and for its remote',

@@ -106,6 +106,32 @@ describe.runIf(Object.values(FOLDERS).every(Boolean))('the checks of processes',
     for (const name of ['processes', 'duties']) expect(leftOutIn(record)).not.toContain(name);
   });
 
+  test('let a deposed leader keep the WAL files that follow its replaced entries', () => {
+    const puts = (count, more) =>
+      Array.from({length: count}, () =>
+        call('KV/Put', {key: 'a', value: {$: 'repeat', text: 'v', count: 5_000}}, more),
+      );
+    const cluster = {
+      release: '3.7.5',
+      memberCount: 3,
+      electionTicks: 5,
+      snapshotCount: 3,
+      goVariables: {'wal.SegmentSizeBytes': 4_096},
+    };
+    const leadsM1 = call('Maintenance/MoveLeader', {targetID: {$: 'member', index: 0}});
+    const requests = [
+      {atUs: 1.5 * SECOND, target: {who: 'leader'}, calls: [leadsM1]},
+      {atUs: 2_010_000, target: M1, calls: puts(60, {timeoutUs: 5_000})},
+      {atUs: 4.5 * SECOND, target: M1, calls: puts(15)},
+    ];
+    const cut = {kind: 'partition', shape: 'isolate', clientsToo: false, loses: true};
+    const faults = [{...cut, atUs: 2 * SECOND, durationUs: 2 * SECOND, target: M1}];
+    const examination = {awaitsTasks: true, member: 'm1'};
+    const record = run('3.7.5', [], {cluster, requests, faults, examination, safetyUs: 5.5 * SECOND});
+    expect(rulesOf(record.findings)).toEqual([]);
+    for (const name of ['processes', 'duties']) expect(leftOutIn(record)).not.toContain(name);
+  });
+
   test('wait for a stall that outlasts its fault', () => {
     const stall = {name: 'lease.(*lessor).revokeExpiredLeases', how: 'stall', afterHits: 1, delayUs: 40 * SECOND};
     const faults = [{kind: 'function', ...stall, oneIn: 1, pick: 0, atUs: SECOND, durationUs: SECOND, target: M1}];
