@@ -35,7 +35,7 @@ function followed(lines: string[], memberCount: number, first: string, flags: st
         if (added !== undefined) machine.flags.add(added);
         machine.flags.delete(removed);
         if (count !== undefined) return Array(Number(count)).fill('put');
-        if (/^(start_|# start etcd)/.test(line)) return [started()];
+        if (/^(start_member|start_changed|# start etcd)/.test(line)) return [started()];
         if (line.includes('lists_members')) return machines.map(() => 'list');
         if (line.includes('has_cluster_version')) return ['http', 'wait-healthy'];
         if (line.startsWith('#') || ONLY_READS.test(line)) return [];
@@ -48,7 +48,7 @@ function followed(lines: string[], memberCount: number, first: string, flags: st
 
 /** Guards, and what shows or notes a state. They are not simulated. */
 const ONLY_READS =
-  /^(begin|sleep|new_name=|starts_from|and |leaves|may_restart|unlock|end_turn|name_leader|save_backup|show_cluster|has_release)|-w table|runs_release|the member to be healthy|its state|others_serve|a comparison/;
+  /^(begin|sleep|new_name=|starts_from|and |leaves|may_restart|unlock|end_turn|name_leader|save_backup|secure_backup|\w+_dependents|show_cluster|has_release)|-w table|runs_release|came_back_with|the member to be healthy|its state|others_serve|a comparison/;
 
 const ACTIONS = [
   [/stop_member/, 'stop'],

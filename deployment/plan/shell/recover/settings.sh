@@ -11,24 +11,24 @@ text_of() {   # FILE. Prints it without its comments, unless it is binary.
 }
 
 unit_files() {   # LINE of systemctl show. Prints the environment files or scripts that it names.
-  local file files='' path=${1#*=} pattern='(/[[:alnum:]/_.@-]+)(.*)'
+  local file named='' path=${1#*=} pattern='(/[[:alnum:]/_.@-]+)(.*)'
   if [[ $1 = EnvironmentFiles=?* ]]; then
     path=${path% (*}
-    files=$(compgen -G "$path")
-    if [[ ! $files && $1 != *'errors=yes)' ]]; then
+    named=$(compgen -G "$path")
+    if [[ ! $named && $1 != *'errors=yes)' ]]; then
       unread "$path"
       return
     fi
   elif [[ $1 = ExecStart=* ]]; then
     path=${path#*path=}
-    files=${path%% ;*}
+    named=${path%% ;*}
     while [[ $path =~ $pattern ]]; do
-      files+=$'\n'${BASH_REMATCH[1]} path=${BASH_REMATCH[2]}
+      named+=$'\n'${BASH_REMATCH[1]} path=${BASH_REMATCH[2]}
     done
   fi
   while IFS= read -r file; do
     if [ -f "$file" ]; then text_of "$file" || return; fi
-  done <<<"$files"
+  done <<<"$named"
 }
 
 all_settings() {   # With the files that they name, on one line.

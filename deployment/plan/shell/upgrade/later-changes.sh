@@ -125,7 +125,7 @@ read_entries() {   # INDEX. It fails for a record that is cut, and if an entry a
       while ((frame = take(8)) != "" && frame != " 00 00 00 00 00 00 00 00") {
         size = 0
         for (at = 6; at >= 0; at--) size = size * 256 + byte_at(frame, at)
-        if (size > 2 ^ 28 || length(text = take(size)) < 3 * size) exit 1
+        if (size > 268435456 || length(text = take(size)) < 3 * size) exit 1
         take(byte_at(frame, 7) % 8)
         decode(text, record)
         if (number(record[1]) != 2) continue
