@@ -155,7 +155,7 @@ test('a cluster is found before a change by its name, its file or its place, and
     [],
   ]);
   expect(before(other + one, one + other)[0]).toEqual(['t/store#1 t/store#1', 't/store#2 t/store#2']);
-  const [x, y] = ['x', 'y'].map((zone) => etcd(zone, '--initial-cluster=x=http://x.svc:2380,y=http://y.svc:2380'));
-  expect(before(y + x, x + y)).toEqual([['y/store x/store'], []]);
+  const [a, b] = ['a', 'b'].map((zone) => etcd(zone, '--initial-cluster=a=http://a.svc:2380,b=http://b.svc:2380'));
+  expect(before(b + a, a + b)).toEqual([['b/store a/store'], []]);
   expect(before(etcd('t'), one + other)).toEqual([['t/store ambiguous'], []]);
 });
