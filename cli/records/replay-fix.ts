@@ -10,6 +10,7 @@ import {locateProgram} from '../../cluster/binary/program-file.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
 import {codeOfPlaces, type FoundPlaces, findPlaces, heldPlacesOf, lostPlace} from '../../explain/fix/moved-places.ts';
 import {withReplacement} from '../../explain/fix/other-build.ts';
+import {isOldFailure, type OtherFailure, OtherFailures} from '../../explain/fix/other-failures.ts';
 import {PASSES_MAX, passesNeeded} from '../../explain/fix/rate.ts';
 import {areProgramsAtHand} from '../../explain/fix/record-programs.ts';
 import {
@@ -65,28 +66,37 @@ export async function replayOnOther({recorded, path, replacement, json, isBisect
   const neededCount = rate === undefined ? PASSES_MAX : passesNeeded(rate);
   const canTell = neededCount < PASSES_MAX;
   if (isBisecting && !canTell) refuseRate(rate, path);
+  const failures = new OtherFailures();
   const {found, fix} = await withProgress('trying the other binary', path, async (options) => {
-    const trials = new FixTrials(
-      await reproductionOf(
-        variants.map((one) => ({...one, rate})),
-        options,
-      ),
-    );
+    const rated = variants.map((one) => ({...one, rate}));
+    const trials = new FixTrials(failures.asideFrom(await reproductionOf(rated, options), recorded));
     return {found: await trials.decide(() => (canTell ? neededCount : 0), RUN_COUNT_MIN), fix: trials};
   });
   const answer = withDoubts(found, canTell, places);
-  const record = 'run' in answer ? saved(answer.run.record, path) : undefined;
+  const others = 'run' in answer ? [] : await judgedOthers(failures.all, {recorded, path, replacement});
+  const suspect = others.find(({age}) => age !== 'old');
+  const failed = 'run' in answer ? answer.run : suspect?.run;
+  const record = failed && saved(failed.record, path);
   const {replaced, kept, missing} = replacement;
   // The fix may be in a program that did not run.
   const isOpen = answer.verdict === 'still-fails' && missing.length > 0;
-  const verdict = isOpen ? 'undecided' : answer.verdict;
-  const message = printable(isOpen ? missingSentence(missing) : sentenceOf(answer, fix, rate, path));
+  const recordedFailure = isOpen ? 'undecided' : answer.verdict;
+  const verdict = suspect === undefined ? recordedFailure : 'fails-otherwise';
+  const own = isOpen ? missingSentence(missing) : sentenceOf(answer, fix, rate, path);
+  const message = printable(suspect === undefined ? own : withOtherSentence(answer, fix, suspect));
   const {runCount, counts} = fix;
   if (json)
     console.log(
       JSON.stringify({
         verdict,
         message,
+        recordedFailure,
+        otherFailures: others.map(({run, finding, runCount, age}) => ({
+          age,
+          seed: run.seed,
+          runCount,
+          message: finding.message,
+        })),
         runCount,
         failedCount: counts.same,
         passedCount: counts.passes,
@@ -98,6 +108,7 @@ export async function replayOnOther({recorded, path, replacement, json, isBisect
     );
   else {
     console.log(`${LABELS[verdict]}  ${message}`);
+    for (const other of others) console.log(printable(otherLine(other)));
     if (kept.length > 0) console.log(`  Replaced: ${namesOf(replaced)}. Not replaced: ${namesOf(kept)}.`);
     if (record !== undefined) console.log(`  debug  ${debugLine({program: programName(), record})}`);
   }
@@ -106,6 +117,40 @@ export async function replayOnOther({recorded, path, replacement, json, isBisect
   return exitCodeOf(
     verdict === 'undecided' || (verdict === 'fails-otherwise' && isBisecting) ? 'unknown' : 'violation',
   );
+}
+
+/** `unknown`: the recorded programs are not at hand. */
+type JudgedOther = OtherFailure & {readonly age: 'old' | 'maybe-new' | 'unknown'};
+
+async function judgedOthers(
+  others: readonly OtherFailure[],
+  {recorded, path, replacement}: Pick<FixQuestion, 'recorded' | 'path' | 'replacement'>,
+): Promise<JudgedOther[]> {
+  if (!areProgramsAtHand(recorded)) return others.map((one) => ({...one, age: 'unknown'}));
+  const judged: JudgedOther[] = [];
+  for (const other of others) {
+    const isOld = await isOldFailure(other, withOwnPrograms(recorded, replacement, path), path);
+    judged.push({...other, age: isOld ? 'old' : 'maybe-new'});
+  }
+  return judged;
+}
+
+const AGES: Readonly<Record<JudgedOther['age'], string>> = {
+  old: 'Old, because the recorded build has it too',
+  'maybe-new': 'May come from the fix, because the recorded build has not shown it',
+  unknown: 'May come from the fix; to compare, add the recorded binary as a second --binary',
+};
+
+const otherLine = ({age, run, finding, runCount}: JudgedOther): string =>
+  `  ${AGES[age]} (${counted(runCount, 'run')}, first with seed ${run.seed}): ${finding.message}`;
+
+function withOtherSentence(
+  answer: FixAnswer<RecordedRun>,
+  {runCount}: FixTrials<RecordedRun>,
+  other: JudgedOther,
+): string {
+  const own = answer.verdict === 'fixed' ? 'so it is fixed' : 'which does not show yet that it is fixed';
+  return `None of ${runCount} runs has the recorded failure, ${own}. But the run with seed ${other.run.seed} has another one.`;
 }
 
 const filesOf = (programs: Replacement['kept']): string[] => [...new Set(programs.map(({file}) => file))];
@@ -154,15 +199,18 @@ function withProgress<T>(what: string, place: string, work: (options: RecordOpti
 /** The rate of an edited plan may be another one. Undefined: it is not known, and a binary of the record is not at hand. */
 async function rateOf(
   recorded: RunRecord,
-  {programs}: Replacement,
+  replacement: Replacement,
   options: RecordOptions,
 ): Promise<RunRecord['rate']> {
   const stored = isChanged(recorded) ? undefined : recorded.rate;
   if ((stored !== undefined && passesNeeded(stored) < PASSES_MAX) || !areProgramsAtHand(recorded)) return stored;
-  // A case starts its programs by their paths, where the new ones may be by now.
+  return measuredRate({...withOwnPrograms(recorded, replacement, options.place), rate: undefined}, options);
+}
+
+/** A case starts its programs by their paths, where the new ones may be by now. */
+function withOwnPrograms(recorded: RunRecord, {programs}: Replacement, place: string): RunRecord {
   const own = {builds: new Map(), programs: programs.map(({of}) => ({of, by: of}))};
-  const [pinned = recorded] = withReplacement(recorded, own, {}, options.place);
-  return measuredRate({...pinned, rate: undefined}, options);
+  return withReplacement(recorded, own, {}, place)[0] ?? recorded;
 }
 
 function sentenceOf(
@@ -171,12 +219,7 @@ function sentenceOf(
   rate: RunRecord['rate'],
   path: string,
 ): string {
-  if ('run' in answer) {
-    const failure = `with seed ${answer.run.seed}: ${mainFinding(answer.run)?.message}`;
-    return answer.verdict === 'still-fails'
-      ? `in run ${runCount}, ${failure}`
-      : `None of ${runCount} runs has the recorded failure, but ${counts.other} of them ${counts.other === 1 ? 'has' : 'have'} another one, first ${failure}`;
-  }
+  if ('run' in answer) return `in run ${runCount}, with seed ${answer.run.seed}: ${mainFinding(answer.run)?.message}`;
   if (answer.verdict === 'undecided' && answer.why !== undefined) return `No run fails, but ${answer.why}.`;
   if (rate === undefined)
     return `0 of ${runCount} runs fail, but the record does not say how often they did before. Add its own binary as a second --binary.`;
