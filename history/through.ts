@@ -24,9 +24,3 @@ export interface Through {
   /** For its command line, without dashes. */
   readonly flags?: Readonly<Record<string, string>> | undefined;
 }
-
-export const RANK_OF_PROXIES = 2;
-
-/** Failures of members, which name no program, matter most, and those of the proxies least. */
-export const rankOfProgram = (program: string | undefined): number =>
-  program === undefined ? 0 : program === 'clientv3' ? 1 : RANK_OF_PROXIES;

@@ -8,7 +8,7 @@ import {makeFolder} from '../../base/host/write-file.ts';
 import {InputError} from '../../base/input-error.ts';
 import {Coordinator} from '../../commands/campaign/coordinator.ts';
 import type {Address} from '../../commands/campaign/queue/postgres-address.ts';
-import {logLine} from '../../reports/campaign/terminal.ts';
+import {logLine} from '../../reports/campaign/log-line.ts';
 import {counted} from '../../reports/format.ts';
 import {shellWord} from '../../reports/reproduce.ts';
 import {readFound} from '../../runs/causes/found.ts';

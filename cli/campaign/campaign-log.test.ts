@@ -22,7 +22,7 @@ test('a new cause is printed with its message and with a record that replays', (
   ).cause(report.causes[0], report);
   expect(lines).toEqual([
     '00:05  FOUND  A member exited: bad crc',
-    '            Not yet explained · swarm seed 1',
+    '            availability · Not yet explained · swarm seed 1',
     '            etcdsim replay runs/swarm-1/run.json',
   ]);
   expect(report.causes[0].explain).toBe('etcdsim explain runs/swarm-1/run.json');

@@ -8,7 +8,7 @@ import {comparisonText} from '../../reports/baseline/baseline-words.ts';
 import type {CampaignReport} from '../../reports/campaign/campaign-report.ts';
 import {dotted, labelText, TITLE_LENGTH_MAX} from '../../reports/campaign/cause-words.ts';
 import {isActive, isViolation} from '../../reports/campaign/failing.ts';
-import {logCommand, logLine} from '../../reports/campaign/terminal.ts';
+import {logCommand, logLine} from '../../reports/campaign/log-line.ts';
 import {runCountOf, statusWord, totalOf} from '../../reports/campaign/words.ts';
 import {counted, grouped} from '../../reports/format.ts';
 import {clipped, filled} from '../../reports/wrap.ts';
@@ -74,7 +74,11 @@ export function campaignLog(out: string, seconds: () => number, print: (line: st
         : (experiment?.text ?? (comparison && comparisonText(comparison)));
       tell(
         `${isWaiting ? 'FOUND' : statusWord(cause, report)}  ${clipped(title, TITLE_LENGTH_MAX)}`,
-        dotted(labelText(cause), run === undefined ? '' : `${listedName(run.scenario)} seed ${run.seed}`),
+        dotted(
+          cause.severity,
+          labelText(cause),
+          run === undefined ? '' : `${listedName(run.scenario)} seed ${run.seed}`,
+        ),
         ...(evidence === undefined ? [] : filled(`${evidence}.`.split(' '), TEXT_WIDTH)),
         ...(command === undefined ? [] : [logCommand(command)]),
       );

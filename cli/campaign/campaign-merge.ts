@@ -9,7 +9,7 @@ import {mergedFile, mergeShards} from '../../commands/campaign/merge/merge.ts';
 import {findShards} from '../../commands/campaign/merge/shards.ts';
 import {codeName} from '../../explain/repeat/code-commit.ts';
 import {isViolation} from '../../reports/campaign/failing.ts';
-import {logLine} from '../../reports/campaign/terminal.ts';
+import {logLine} from '../../reports/campaign/log-line.ts';
 import {shardRow} from '../../reports/campaign/words.ts';
 import {counted} from '../../reports/format.ts';
 import {shellWord} from '../../reports/reproduce.ts';

@@ -2,7 +2,7 @@
 
 import {existsSync} from 'node:fs';
 import {basename, dirname, join} from 'node:path';
-import {readText} from '../../base/host/files.ts';
+import {isFolder, readText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import {RECORD_FILE, SMALL_FILE} from '../../base/run-files.ts';
@@ -21,6 +21,7 @@ import {nameOfFinding, printedNameOf} from '../../runs/causes/names.ts';
 import {acceptedLines, namingFindings} from '../../runs/results/accepted-failures.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {EXIT_OK} from '../exit-code.ts';
+import {linesForReport} from './accept-report.ts';
 
 /** Runs the command. */
 export async function knownBugsAcceptCommand(path: string, {hash = false}: {readonly hash?: boolean}): Promise<number> {
@@ -28,7 +29,9 @@ export async function knownBugsAcceptCommand(path: string, {hash = false}: {read
   const small = join(dirname(path), SMALL_FILE);
   const paths = !hash && basename(path) === RECORD_FILE && existsSync(small) ? [small, path] : [path];
   const lines = new Map<string | undefined, string>();
-  for (const one of paths) for (const line of await linesFor(one, hash)) lines.set(line.split(' ', 1)[0], line);
+  for (const one of paths)
+    for (const line of await (isFolder(one) === true ? linesForReport : linesFor)(one, hash))
+      lines.set(line.split(' ', 1)[0], line);
   for (const line of lines.values()) console.log(line);
   return EXIT_OK;
 }

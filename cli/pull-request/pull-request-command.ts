@@ -14,7 +14,7 @@ import {BUILDS_FOLDER, type BuildFiles, haveSamePrograms, keepBuild} from '../..
 import {type BuildCommand, BuildInterrupted, Worktree} from '../../commands/pull-request/worktree.ts';
 import {CAUSES_FOLDER} from '../../explain/save-explanation.ts';
 import type {Build} from '../../history/overrides.ts';
-import {logLine} from '../../reports/campaign/terminal.ts';
+import {logLine} from '../../reports/campaign/log-line.ts';
 import {counted} from '../../reports/format.ts';
 import {UNTESTED_CHANGE} from '../../runs/causes/names.ts';
 import {AcceptedFailures, readAccepted} from '../../runs/results/accepted-failures.ts';

@@ -3,18 +3,27 @@
 import {isCasePath, listedName} from '../../base/case-path.ts';
 import {readText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
+import {printable} from '../../base/printable.ts';
+import {mainFinding} from '../../explain/cause/failure.ts';
+import {type StoryObservers, storyObservers} from '../../explain/first-story.ts';
 import type {Replacement} from '../../explain/fix/replace-programs.ts';
 import {isOfThisCode} from '../../explain/repeat/code-commit.ts';
 import type {Played} from '../../explain/repeat/repeat-record.ts';
 import {playRecord} from '../../explain/repeat/repeat-record.ts';
+import {leadOf} from '../../explain/story/lead.ts';
 import {conclude} from '../../history/conclusion.ts';
+import {componentOf} from '../../history/findings/component.ts';
 import {isIndependentViolation} from '../../history/findings/independent.ts';
+import {severityOf} from '../../history/findings/severity.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePlan, readCasePlan} from '../../library/journal/record.ts';
 import {replayCase} from '../../library/journal/replay.ts';
 import {verdictWords} from '../../reports/run/program-view.ts';
+import {requestText, stackLines, whereText} from '../../reports/story/lead-text.ts';
+import {titleOf} from '../../runs/causes/titles.ts';
 import type {RunJob} from '../../runs/jobs/job.ts';
+import {isTestPlan} from '../../scenarios/go-test/stress-plan.ts';
 import {runPlan} from '../../scenarios/plan/run-plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
 import {firstDifference} from '../../sim/trace.ts';
@@ -64,12 +73,15 @@ export async function replayCommand(path: string, given: ReplayArguments, {runsC
     printTraceLines(part.trace, select);
     return printPart(part, {json, untilEvent, repeated: whole?.repeated});
   }
-  const played = playRecord(recorded, path, {traced});
+  const observers = recorded.verdict === 'violation' && !json ? storyObservers() : undefined;
+  const played = playRecord(recorded, path, {traced, ...observers});
   const {record, repeated} = await repeatAndTell(recorded, path, {played, runsCode});
   if (json) console.log(JSON.stringify(record));
   else {
     printTraceLines(traced && repeated !== undefined ? playRecord(record, path, {traced}).trace : played.trace, select);
     print(record);
+    // The observers have seen only the recorded run.
+    if (observers !== undefined && repeated === undefined) printLead(record, observers);
     const isSame = record.digest === recorded.digest;
     console.log(`digest ${record.digest}${isSame ? ', as recorded' : `, recorded was ${recorded.digest}`}`);
   }
@@ -121,4 +133,18 @@ function print({scenario, seed, verdict, findings, differences = [], releases}: 
   // A campaign offers the replay of a run that passes, and only differs from the model.
   const shown = findings.every(isIndependentViolation) ? [...findings, ...differences] : findings;
   for (const {check, message} of shown) console.log(`${check}: ${message}`);
+}
+
+/** What the entry of a campaign has about the main failure. */
+function printLead(record: RunRecord, {steps, transcript}: StoryObservers): void {
+  const finding = mainFinding(record);
+  if (finding === undefined || finding.check === 'program' || isTestPlan(record.plan)) return;
+  const lead = leadOf({record, steps, finding}, transcript);
+  const lines = [
+    `${severityOf(finding)}: ${titleOf(finding, record.scenario)}`,
+    `  In ${whereText({...lead, component: componentOf(finding)})}`,
+    ...(lead.request === undefined ? [] : [`  ${requestText(lead)}`]),
+    ...stackLines(lead).map((line) => `    ${line}`),
+  ];
+  for (const line of lines) console.log(printable(line));
 }

@@ -5,6 +5,7 @@ import {must} from '../../base/assert.ts';
 import {listedName} from '../../base/case-path.ts';
 import type {Diagnosis} from '../../explain/cause/failure.ts';
 import {isIndependent} from '../../history/findings/independent.ts';
+import {rankOfSeverity, type Severity} from '../../history/findings/severity.ts';
 import {oldSignatureOf} from '../../history/legacy/findings.ts';
 import type {CampaignReport, ReportedRun} from '../../reports/campaign/campaign-report.ts';
 import {counted} from '../../reports/format.ts';
@@ -12,6 +13,7 @@ import {guaranteeOf} from '../../reports/guarantees.ts';
 import {shellWord} from '../../reports/reproduce.ts';
 import {failedLine} from '../../reports/story/story-text.ts';
 import {conditionOf, type WholeCampaign} from '../../runs/causes/condition.ts';
+import {factsOf} from '../../runs/causes/describe.ts';
 import {entriesOf, groupsOf} from '../../runs/causes/entries.ts';
 import {keyOfRun} from '../../runs/causes/groups.ts';
 import {printedNameOf} from '../../runs/causes/names.ts';
@@ -33,11 +35,12 @@ export interface ListedCause {
   /** Undefined: there was no experiment. */
   readonly diagnosis: Diagnosis | undefined;
   readonly explanation: {readonly title: string; readonly lines: readonly string[]; readonly page: string} | undefined;
+  readonly severity: Severity;
   /** Which runs fail; undefined: no property decides it. */
   readonly condition: string | undefined;
 }
 
-/** The causes of the report with their runs, the largest group first. `explained`: keyOfRun() of those runs. */
+/** The causes of the report with their runs, the worst first, and then the largest. `explained`: keyOfRun() of those runs. */
 export function listedCauses(
   {causes, tally, options}: CampaignResults,
   explained: ReadonlySet<string>,
@@ -67,9 +70,10 @@ export function listedCauses(
         page: join(options.out, saved.folder, 'index.html'),
       };
       const doubtful = runs.filter((run) => !confirmed.has(keyOfRun(run)));
-      return [{name: entry.name, runs, doubtful, diagnosis: groups[0]?.diagnosis, explanation, condition}];
+      const {severity} = factsOf(entry);
+      return [{name: entry.name, severity, runs, doubtful, diagnosis: groups[0]?.diagnosis, explanation, condition}];
     })
-    .sort((a, b) => b.runs.length - a.runs.length);
+    .sort((a, b) => rankOfSeverity(a.severity) - rankOfSeverity(b.severity) || b.runs.length - a.runs.length);
 }
 
 /** Adds what only `run` knows to a report: the page of each failed run, and which runs a cause makes fail. */
@@ -114,6 +118,7 @@ export function causeDocument(cause: ListedCause): object {
   const {explanation, condition, runs} = cause;
   return {
     name: labelOf(cause),
+    severity: cause.severity,
     title: explanation && `${explanation.title}${condition === undefined ? '' : ` (${condition})`}`,
     page: explanation?.page,
     isUnproven: isUnproven(cause),

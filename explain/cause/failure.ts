@@ -5,9 +5,9 @@ import {type VirtualEngine, virtualEngineOf} from '../../history/engine.ts';
 import {checkNamed, rankOf} from '../../history/findings/checks.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {isIndependent} from '../../history/findings/independent.ts';
-import {isAlike, isWrongData} from '../../history/findings/same-failure.ts';
+import {type Identity, isAlike, isWrongData} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import {isIntermediary} from '../../history/through.ts';
+import {type ClientPackage, isIntermediary} from '../../history/through.ts';
 import type {Certainty} from '../../reports/story/story.ts';
 import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
@@ -61,6 +61,10 @@ export interface Diagnosis {
   readonly isOpaque?: boolean | undefined;
   /** Its finding names a client or proxy of etcd, but the same rule fails without that. */
   readonly isOfMember?: boolean | undefined;
+  /** Of such a failure: the finding of the run without that process, if it has another rule. */
+  readonly memberFinding?: Identity | undefined;
+  /** Its finding names the Go client, and the run passes without this package. */
+  readonly package?: ClientPackage | undefined;
 }
 
 /** The finding that users care about most: wrong data, then a cluster that does not serve them, then a broken rule between members. */

@@ -1,13 +1,16 @@
-// explain/cause/whose-bug.ts: a wrong answer that has come through a client or proxy of etcd is a member's if the plan
-// breaks the same rule without that process.
+// explain/cause/whose-bug.ts: who is at fault for a wrong answer that has come through a client or proxy of etcd. It is a
+// member if the plan fails in the same way without that process, and a package of the client if it passes without that package.
 
+import {isDeepStrictEqual} from 'node:util';
 import type {Finding} from '../../history/findings/finding.ts';
-import {isSeenThrough} from '../../history/findings/independent.ts';
+import {isIndependent, isSeenThrough} from '../../history/findings/independent.ts';
+import {identityOf, isAlike} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import {withoutThrough} from '../../scenarios/plan/without-through.ts';
+import {CLIENT_PACKAGES} from '../../history/through.ts';
+import {withoutClientPackage, withoutThrough} from '../../scenarios/plan/without-through.ts';
 import {type Budget, costOf, spend} from '../repeat/budget.ts';
 import {runExperiment} from '../repeat/experiments.ts';
-import type {FailedRun} from './failure.ts';
+import {type Diagnosis, type FailedRun, findingLike} from './failure.ts';
 
 /** Without the process, the timing is another, so a race in a member needs further seeds. */
 const SEED_COUNT = 3;
@@ -19,23 +22,54 @@ const seedCountFor = ({program}: Finding): number => (program === 'grpc-proxy' ?
 /** One run through a proxy often has several findings, and each of them needs the same first experiment. */
 let lastFirst: {readonly ofDigest: string; readonly record: RunRecord} | undefined;
 
+function requestsIn({operations, watches = []}: RunRecord, finding: Finding): unknown[] {
+  const named = operations.filter(({id}) => finding.operations?.includes(id));
+  return [...named, ...watches.filter(({id}) => id === finding.watch)].map(({request}) => request);
+}
+
+/** The checks know more about a call that went to a member directly, so another rule can notice the same wrong answer. */
+function isSameWithout({record: through, finding: like}: FailedRun, direct: RunRecord, finding: Finding): boolean {
+  if (finding.kind !== 'violation') return false;
+  if (finding.rule === like.rule) return true;
+  if (isIndependent(finding) || !isAlike({...like, program: undefined}, finding)) return false;
+  const [request] = requestsIn(direct, {...finding, operations: finding.operations?.slice(0, 1)});
+  return requestsIn(through, like).some((one) => isDeepStrictEqual(one, request));
+}
+
 /** A run without the intermediary that has the failure. Undefined: no seed has shown one, or it has another kind of finding. */
 export function failureOfMember(
-  {engine: selecting, plan: whole, seed, plant, record: {digest}, finding: like}: FailedRun,
+  run: FailedRun,
   budget: Budget,
-  seedCount = seedCountFor(like),
+  seedCount = seedCountFor(run.finding),
 ): FailedRun | undefined {
-  if (!isSeenThrough(like)) return undefined;
-  const {only: _, ...engine} = selecting;
-  const plan = withoutThrough(whole);
+  if (!isSeenThrough(run.finding)) return undefined;
+  const {seed, plant} = run;
+  const {only: _, ...engine} = run.engine;
+  const plan = withoutThrough(run.plan);
   for (let at = 0; at < seedCount && (at === 0 || !budget.isSpent); at++) {
-    const saved = at === 0 && lastFirst?.ofDigest === digest ? lastFirst.record : undefined;
+    const saved = at === 0 && lastFirst?.ofDigest === run.record.digest ? lastFirst.record : undefined;
     // No answer may depend on what this thread has done before.
     if (saved !== undefined) spend(costOf(saved));
     const record = saved ?? runExperiment({engine, plan, seed: seed + at, plant}).record;
-    if (at === 0) lastFirst = {ofDigest: digest, record};
-    const finding = record.findings.find(({kind, rule}) => kind === 'violation' && rule === like.rule);
+    if (at === 0) lastFirst = {ofDigest: run.record.digest, record};
+    const finding = record.findings.find((one) => isSameWithout(run, record, one));
     if (finding !== undefined) return {engine, plan, seed: record.seed, plant, record, finding};
   }
   return undefined;
+}
+
+const failsWith = (run: FailedRun, changes: Partial<Pick<FailedRun, 'plan' | 'seed'>>): boolean =>
+  findingLike(run.finding, runExperiment({...run, ...changes}).record) !== undefined;
+
+export function whoseBug(run: FailedRun, budget: Budget): Pick<Diagnosis, 'isOfMember' | 'memberFinding' | 'package'> {
+  const {finding, plan, seed} = run;
+  if (!isSeenThrough(finding)) return {};
+  const direct = failureOfMember(run, budget);
+  if (direct?.finding.rule === finding.rule) return {isOfMember: true};
+  if (direct !== undefined) return {isOfMember: true, memberFinding: identityOf(direct.finding)};
+  // The gateway only copies bytes. Runs that pass without it prove nothing if other seeds also pass with it.
+  if (finding.program === 'gateway')
+    return [1, 2].some((at) => failsWith(run, {seed: seed + at})) ? {} : {isOfMember: true};
+  const used = CLIENT_PACKAGES.find((name) => name === plan.through?.flags?.['package']);
+  return used === undefined || failsWith(run, {plan: withoutClientPackage(plan)}) ? {} : {package: used};
 }

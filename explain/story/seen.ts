@@ -33,5 +33,5 @@ export const withoutPadding = (text: string): string => text.replaceAll(/\.{4,}â
 export const clientName = (client: number): string => `client ${client}`;
 
 /** Until then, something can have caused the failure. A lost write is found at its own time, and lost later. */
-export const endOf = ({record: {statistics}, finding: {check, atUs}}: Seen): number =>
+export const endOf = ({record: {statistics}, finding: {check, atUs}}: Pick<Seen, 'record' | 'finding'>): number =>
   check === 'durability' ? statistics.simulatedUs : (atUs ?? statistics.simulatedUs);

@@ -1,8 +1,10 @@
 // explain/story/tell.ts: makes the document of a failure (reports/story/story.ts) from the run that shows it.
 
 import type {Transcript} from '../../cluster/members/transcript.ts';
+import {componentOf} from '../../history/findings/component.ts';
 import {isRaceOfProgram} from '../../history/findings/data-race.ts';
 import {isSeenThrough} from '../../history/findings/independent.ts';
+import {severityOf} from '../../history/findings/severity.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
 import {type Guarantee, guaranteeOf, type Headline, headline, withProgram} from '../../reports/guarantees.ts';
@@ -15,6 +17,7 @@ import {shortened} from './causality/phrases.ts';
 import {subjectOf} from './causality/subject.ts';
 import {eventsOf, startFailure} from './events.ts';
 import {lastLinesOf} from './last-lines.ts';
+import {leadOf} from './lead.ts';
 import {isOutdated, lostWriteIn} from './lost-write.ts';
 import {pictureOf} from './picture.ts';
 import {programStory} from './program-story.ts';
@@ -58,6 +61,9 @@ export function storyOf(found: Seen, {originalRun, command, title: given, needed
     emphasis,
     why: whyOf(rest.cause, found),
     run: {scenario, seed, releases, command, codeVersion, digest},
+    severity: severityOf(found.finding),
+    component: componentOf(found.finding),
+    lead: leadOf(found, transcript),
     events,
     ...(actions && {actions: actions.lines, timedActions: actions.timed, small: counted(rest.small, actions)}),
     lastLines: lastLinesOf(found),

@@ -2,8 +2,10 @@
 // alone (reports/campaign/), so they say the same. Plain data; all texts are plain, and paths are relative to the output folder, with `/`.
 
 import type {RaceAccess} from '../../history/findings/race-report.ts';
+import type {Severity} from '../../history/findings/severity.ts';
 import type {CostSummary} from '../baseline/cost-summary.ts';
 import type {DifferentialSummary} from '../baseline/differential-summary.ts';
+import type {Lead} from '../story/story.ts';
 import type {Named} from './named.ts';
 import type {SpentTime} from './spent-time.ts';
 
@@ -56,8 +58,20 @@ export interface ReportedRun {
   readonly page?: string | undefined;
 }
 
-export interface ReportedCause extends Named {
+/** Another cause that an experiment has shown to be the same bug. An accept file needs its name too. */
+export interface ReportedSymptom extends Named, Pick<ReportedCause, 'status' | 'title' | 'page' | 'command'> {
+  readonly runCount: number;
+}
+
+export interface ReportedCause extends Named, Lead {
   readonly status: CauseStatus;
+  readonly severity: Severity;
+  /** `server`, `grpc-proxy`, `gateway`, `clientv3`, or a package such as `clientv3/leasing`. */
+  readonly component?: string | undefined;
+  /** Their runs are counted in `scenarios`. */
+  readonly symptoms?: readonly ReportedSymptom[] | undefined;
+  /** Until it is explained: the events of one failed run, as a terminal prints them. */
+  readonly events?: readonly string[] | undefined;
   /** What failed, in a user's words, without a full stop. */
   readonly title: string;
   /** The check that found it; it selects the test in JUnit. */

@@ -5,8 +5,10 @@ import {listedName} from '../../base/case-path.ts';
 import {idOfBuild} from '../../history/overrides.ts';
 import {acceptLine, comparisonText} from '../baseline/baseline-words.ts';
 import {bugLabel, counted, grouped, listed, reproductionTitle} from '../format.ts';
-import {REPORT_PRIVATELY} from '../story/cause-text.ts';
+import {REPORT_PRIVATELY, REPORT_VULNERABILITY} from '../story/cause-text.ts';
+import {requestText, whereText} from '../story/lead-text.ts';
 import type {CampaignReport, Night, ReportedCause} from './campaign-report.ts';
+import {isActive} from './failing.ts';
 import {nameText} from './named.ts';
 import {dayText, fewOf, runCountOf, tagOf} from './words.ts';
 
@@ -35,7 +37,7 @@ function bugText({ids, title, fixedIn}: NonNullable<ReportedCause['knownBug']>, 
 
 /** '7 of 803 runs', of the scenarios in which it has occurred. */
 export function rateText(cause: ReportedCause, report: CampaignReport): string {
-  if (cause.scenarios.length === 0) return cause.status === 'resolved' ? 'replay passes' : 'replay fails';
+  if (cause.scenarios.length === 0) return cause.status === 'resolved' ? 'replay passes' : 'still reproduces';
   const all = cause.scenarios.reduce((sum, row) => sum + allRunsOf(row, report), 0);
   return `${grouped(runCountOf(cause))} of ${counted(all, 'run')}`;
 }
@@ -110,13 +112,24 @@ export const nightLines = (cause: ReportedCause, report: CampaignReport): string
 const sentences = (...parts: readonly (string | false | undefined)[]): string =>
   parts.flatMap((part) => (part ? [part.endsWith('.') ? part : `${part}.`] : [])).join(' ');
 
+/** A minor cause, or one that is public already, can be an ordinary issue of etcd. */
+function isPrivate(cause: ReportedCause): boolean {
+  const {severity, binary, knownBug, bugOnModel, defect} = cause;
+  if (severity === 'security') return isActive(cause) && (knownBug ?? bugOnModel ?? defect) === undefined;
+  return severity !== 'minor' && binary?.isNew === true && tagOf(cause) === 'new';
+}
+
+const symptomsText = ({symptoms = []}: ReportedCause): string | false =>
+  symptoms.length > 0 && `The same bug also shows as: ${symptoms.map(({title}) => title).join('; ')}`;
+
 /** What else a reader should know, in sentences. Most causes have none. */
 export function notesText(cause: ReportedCause): string {
   const {experiment, comparison, detail, isReal, isDifference} = cause;
   return sentences(
     experiment?.text ?? (comparison && comparisonText(comparison)),
     detail,
-    cause.binary?.isNew === true && tagOf(cause) === 'new' && REPORT_PRIVATELY,
+    symptomsText(cause),
+    isPrivate(cause) && (cause.severity === 'security' ? REPORT_VULNERABILITY : REPORT_PRIVATELY),
     isReal === true &&
       ['new', 'open'].includes(tagOf(cause)) &&
       'The run was in real time, so it cannot be replayed and explained',
@@ -134,9 +147,13 @@ export const foldedText = (cause: ReportedCause): string =>
     cause.status === 'resolved' && 'Its reproduction passes, and no run has found it again',
   );
 
+/** 'Severity: data. In server, handled by … Request: …' */
+export const leadText = (cause: ReportedCause): string =>
+  sentences(`Severity: ${cause.severity}`, cause.component && `In ${whereText(cause)}`, requestText(cause));
+
 /** All that is known about a cause, for outputs that cannot fold. */
 export const causeText = (cause: ReportedCause, report: CampaignReport): string =>
-  sentences(foldedText(cause), factsText(cause, report));
+  sentences(leadText(cause), foldedText(cause), factsText(cause, report));
 
 export const smallTitle = ({small}: ReportedCause): string => reproductionTitle(small?.isCutShort);
 

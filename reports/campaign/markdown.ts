@@ -15,8 +15,10 @@ import {
 } from '../baseline/cost-words.ts';
 import {triedLines} from '../baseline/experiment-words.ts';
 import {grouped} from '../format.ts';
+import {requestText, stackLines, whereText} from '../story/lead-text.ts';
 import {clipped, WIDTH} from '../wrap.ts';
 import type {CampaignReport, ReportedCause} from './campaign-report.ts';
+import {furtherText} from './cause-lines.ts';
 import {
   buildsText,
   commandsOf,
@@ -36,6 +38,9 @@ import {contextParts, dayText, firstLine, scenariosText, sortedCauses, statusWor
 /** GitHub drops a larger summary of a step completely. */
 export const SUMMARY_BYTES_MAX = 1024 * 1024;
 const TEXT_LENGTH_MAX = 1000;
+/** The summary must fit on a screen or two. index.html has all causes. */
+const CAUSES_SHOWN = 18;
+const DETAILS_SHOWN = 10;
 const NIGHTS_SHOWN = 14;
 const RANGES_SHOWN = 200;
 const SIGNS = {good: '✓', warn: '!', bad: '✗'} as const;
@@ -73,20 +78,23 @@ function within(parts: readonly string[], bytesMax: number): string {
   return parts.slice(0, count).join('') + CUT;
 }
 
-/** A table with a row for each cause, and then the folded details of each. */
+/** A table with a row for each of the first causes, and then their folded details. */
 function causeParts(report: CampaignReport): string[] {
-  const causes = sortedCauses(report);
-  if (causes.length === 0) return [];
+  const all = sortedCauses(report);
+  if (all.length === 0) return [];
+  const [causes, further] = [all.slice(0, CAUSES_SHOWN), all.slice(CAUSES_SHOWN)];
   const rows = causes.map((cause) =>
     tableRow([
       statusWord(cause, report),
-      `<b>${text(cause.title)}</b><br>${text(labelText(cause))}`,
+      cause.severity,
+      `<b>${text(cause.title)}</b><br>${text(dotted(whereText(cause), labelText(cause)))}`,
       rateText(cause, report),
       [nightsText(cause, report), buildsText(cause, report)].filter(Boolean).map(text).join('<br>'),
     ]),
   );
-  const head = table(['status', 'cause', 'rate', 'seen'], [], '---');
-  return [`\n${head}`, ...rows, ...causes.map((cause) => causeDetails(cause, report))];
+  const head = table(['status', 'severity', 'cause', 'rate', 'seen'], [], '---');
+  const rest = further.length === 0 ? [] : [`\n${text(furtherText(further, report))}.\n`];
+  return [`\n${head}`, ...rows, ...rest, ...causes.slice(0, DETAILS_SHOWN).map((one) => causeDetails(one, report))];
 }
 
 function causeDetails(cause: ReportedCause, report: CampaignReport): string {
@@ -94,11 +102,12 @@ function causeDetails(cause: ReportedCause, report: CampaignReport): string {
   const small = smallText(cause);
   const facts = [
     `Name: ${nameText(cause)}.`,
+    cause.request === undefined ? '' : `${requestText(cause)}.`,
     foldedText(cause),
     share && `Runs: ${share}.`,
     small && `${smallTitle(cause)}: ${small}.`,
   ];
-  const blocks = `${codeBlock(commandsOf(cause), 'sh')}${codeBlock(cause.binary?.events ?? [], 'text')}`;
+  const blocks = `${codeBlock(commandsOf(cause), 'sh')}${codeBlock(stackLines(cause), 'text')}`;
   return folded(
     dotted(statusWord(cause, report), cause.title),
     `\n${facts.filter(Boolean).map(text).join(' ')}\n${blocks}`,
@@ -130,19 +139,29 @@ function costPart({cost}: CampaignReport): string {
   return `\n### Cost\n\n${body}\n${notes}\n${foldedList('The code behind these differences', places)}`;
 }
 
-function nightsTable({nights, date}: CampaignReport): string {
+/** After a long list of causes, only a problem of the campaign itself must catch the eye. */
+const hasManyCauses = ({causes}: CampaignReport): boolean => causes.length > DETAILS_SHOWN;
+
+function nightsTable(report: CampaignReport): string {
+  const {nights, date} = report;
   if (nights.length < 2) return '';
   const rows = nights.slice(-NIGHTS_SHOWN).map((night) => {
     const counts = Object.values(night.causes);
     const failed = counts.reduce((sum, count) => sum + count, 0);
     return [dayText(night.date, date), ...[night.runCount, failed, counts.length].map(grouped)];
   });
-  return `\n### Nights\n\n${table(['night', 'runs', 'failed', 'causes'], rows.reverse(), '--:')}`;
+  const body = table(['night', 'runs', 'failures', 'causes'], rows.reverse(), '--:');
+  return hasManyCauses(report) ? folded('Nights', `\n${body}`) : `\n### Nights\n\n${body}`;
 }
 
 function trustTable(report: CampaignReport): string {
   const rows = trustRows(report).map(({label, text: answer, tone}) => [label, `${SIGNS[tone]} ${answer}`]);
-  return `\n### Can it be trusted?\n\n${table(['what', 'result'], rows, '---')}`;
+  const body = table(['what', 'result'], rows, '---');
+  if (!hasManyCauses(report)) return `\n### Can it be trusted?\n\n${body}`;
+  const problems = trustRows(report).flatMap(({label, text: answer, tone}) =>
+    tone === 'bad' ? [`\n${SIGNS.bad} ${text(`${label}: ${answer}`)}\n`] : [],
+  );
+  return problems.join('') + folded('Can it be trusted?', `\n${body}`);
 }
 
 function missedLines({trust}: CampaignReport): string {

@@ -106,15 +106,15 @@ test.each(OUTCOMES)('all outputs agree: %s', (line, report) => {
 test('the final text begins with what changed', () => {
   expect(finalLines(NIGHT, 'out/index.html').join('\n')).toBe(`FAILED  2 causes in 3,388 runs
 
-  NEW       An acknowledged write was lost after a power cut     7 of 803 runs
+  NEW       data          An acknowledged write was lost after a power cut     7 of 803 runs
             Known bug: etcd #14370, fixed in 3.4.21 · first seen tonight · etcd 3.4.20
             Fails in every cluster of one member.
             etcdsim replay out/causes/14370/small.json   # 1 fault, 18 operations
-  OPEN      A member exited after a restart                   14 of 2,585 runs
+  OPEN      availability  A member exited after a restart                   14 of 2,585 runs
             Not yet explained · 14 of 14 nights, first 4 December · etcd 3.4.20
             Name: exit-after-restart
             etcdsim replay out/runs/swarm-12/run.json
-  RESOLVED  A watch missed an event                              replay passes
+  RESOLVED  data          A watch missed an event                              replay passes
             Possibly a known bug: etcd #17529 · 9 of 14 nights, last 12 December
 
 swarm 2,585 runs, power-loss 803.  Report: out/index.html`);
@@ -197,7 +197,7 @@ test('the summary stays within its limit, and keeps the new causes and the trust
   const text = summaryMarkdown(report);
   expect(Buffer.byteLength(text)).toBeLessThanOrEqual(SUMMARY_BYTES_MAX);
   expect(text).toMatch(
-    /^## FAILED.*\n\n.*\n\n\| status.*\n.*\n\| NEW[\s\S]*does not fit[\s\S]*Can it be trusted\?[\s\S]*<\/details>\n$/,
+    /^## FAILED.*\n\n.*\n\n\| status.*\n.*\n\| NEW[\s\S]*283 further causes in the report: 283 OPEN availability[\s\S]*Can it be trusted\?[\s\S]*<\/details>\n$/,
   );
   for (let limit = 0; limit < 2500; limit += 97)
     expect(Buffer.byteLength(summaryMarkdown(NIGHT, limit))).toBeLessThanOrEqual(limit);

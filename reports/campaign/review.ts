@@ -10,8 +10,8 @@ import type {CampaignReport, ChangedBehaviour, ReportedCause} from './campaign-r
 import {causeText} from './cause-words.ts';
 import {missedRanges, placeOf} from './coverage-rows.ts';
 import {isFailing} from './failing.ts';
+import {logCommand, logLine} from './log-line.ts';
 import {nameText} from './named.ts';
-import {logCommand, logLine} from './terminal.ts';
 import {
   hasReachedChange,
   nextStep,

@@ -1,65 +1,46 @@
 // reports/campaign/terminal.ts: the final text of a campaign, for a terminal or the log of a CI job.
 
 import {listedName} from '../../base/case-path.ts';
-import {printable} from '../../base/printable.ts';
 import {changeAdvice, changeCounts} from '../baseline/baseline-words.ts';
 import {costAdvice, costCells, costText, placeLines, pprofCommand, shownCosts} from '../baseline/cost-words.ts';
 import {triedLines} from '../baseline/experiment-words.ts';
 import {counted, grouped} from '../format.ts';
 import {shellWord} from '../reproduce.ts';
-import {clipped, filled, WIDTH, wrapped} from '../wrap.ts';
+import {filled, WIDTH, wrapped} from '../wrap.ts';
 import type {CampaignReport, ChangeSummary, ReportedCause} from './campaign-report.ts';
-import {dotted, factsText, labelText, notesText, rateText, smallText} from './cause-words.ts';
+import {baselinePageLines, causeLines} from './cause-lines.ts';
 import {isFailing} from './failing.ts';
+import {logCommand, logLine} from './log-line.ts';
 import {nameText} from './named.ts';
-import {firstLine, isOfProxy, runCountOf, scenariosText, sortedCauses, statusWord, tagOf, trustRows} from './words.ts';
+import {firstLine, runCountOf, scenariosText, sortedCauses, tagOf, trustRows} from './words.ts';
 
-/** The notes of causes are shown as far as the whole text stays within this. */
-const LINES_MAX = 50;
+/** The causes get what the rest leaves of this. */
+const LINES_MAX = 40;
+/** With more causes, the notes on what was tested get only so many lines. */
+const MANY_CAUSES = 3;
+const DOUBT_LINES_MIN = 6;
 const SCENARIOS_NAMED = 6;
-const PROXY_CAUSES_SHOWN = 2;
 const UNDECIDED_SHOWN = 3;
 const TRIED_SHOWN = 20;
 const COSTS_EXPLAINED = 3;
-
-/** Users' text as one line of a log. GitHub takes `::` at the start of a line, and `##[` anywhere, for a command. */
-export const logLine = (text: string): string =>
-  printable(text)
-    .replace(/^(\s*)::/, '$1\\u003a:')
-    .replaceAll('##[', '#\\u0023[');
-
-/** In a command, `##[` is between single quotes, which may end and begin again. */
-export const logCommand = (command: string): string => command.replaceAll('##[', "#''#[");
 
 /** The lines, without line ends. `page`: the path of index.html for the reader. */
 export function finalLines(report: CampaignReport, page?: string): string[] {
   const all = sortedCauses(report);
   // They are not the author's, and would push the rest off the screen. The page and the job summary have them whole.
   const old = all.filter((cause) => tagOf(cause) === 'old' && !isFailing(cause, report));
-  const others = all.filter((cause) => !old.includes(cause));
-  const ofProxies = others.filter(isOfProxy).slice(PROXY_CAUSES_SHOWN);
-  const causes = others.filter((cause) => !ofProxies.includes(cause));
-  // Every campaign misses some situations; the page lists them.
-  const doubts = trustRows(report).filter(
-    ({tone, items, isAlwaysShown}) => isAlwaysShown ?? (tone !== 'good' && items === undefined),
-  );
+  const causes = all.filter((cause) => !old.includes(cause));
+  const doubtRoom = causes.length > MANY_CAUSES ? DOUBT_LINES_MIN : Number.POSITIVE_INFINITY;
   const undecided = (report.trust.undecidedRuns ?? []).slice(0, UNDECIDED_SHOWN);
   const folder = page?.replace(/[^/\\]*$/, '') ?? '';
   const rest = [
-    ofProxies.length === 0
-      ? []
-      : wrapped(
-          `${counted(ofProxies.length, 'further cause')} in the proxies: ${ofProxies.map(oldText).join(', ')}`,
-          '  ',
-          '    ',
-        ),
     old.length === 0
       ? []
       : wrapped(`the baseline has ${old.length === 1 ? 'it' : 'them'} too: ${old.map(oldText).join(', ')}`, '  OLD  '),
     report.change === undefined ? [] : changeLines(report.change, folder),
     costLines(report, folder),
     [
-      ...doubts.flatMap(({label, text}) => wrapped(`${label}: ${text}`, '  ', '    ')),
+      ...doubtLines(report, doubtRoom),
       ...experimentLines(report),
       ...undecided.flatMap(({scenario, seed, message = 'no verdict', command}) => [
         ...wrapped(`${listedName(scenario)} seed ${seed}: ${message}`, '  ', '    '),
@@ -77,51 +58,22 @@ const paragraph = (lines: readonly string[]): string[] => (lines.length === 0 ? 
 
 const oldText = (cause: ReportedCause): string => `${nameText(cause)} (${counted(runCountOf(cause), 'run')})`;
 
-const baselinePageLines = (path: string | undefined, folder: string, indent: string): string[] =>
-  path === undefined ? [] : [`${indent}Both builds side by side: ${folder}${path}`];
-
-/** Three lines for each cause. The first causes also get their notes, as far as `room` has lines left. */
-function causeLines(causes: readonly ReportedCause[], report: CampaignReport, folder: string, room: number): string[] {
-  const widthOf = (textOf: (cause: ReportedCause, report: CampaignReport) => string): number =>
-    Math.max(0, ...causes.map((cause) => textOf(cause, report).length));
-  const indent = ' '.repeat(widthOf(statusWord) + 4);
-  const rateWidth = widthOf(rateText) + 2;
-  const titleWidth = Math.min(
-    widthOf(({title}) => title),
-    WIDTH - indent.length - rateWidth,
+/** What decides the result always stays. Other notes give way to the causes, the last ones first. */
+function doubtLines(report: CampaignReport, room: number): string[] {
+  // Every campaign misses some situations; the page lists them.
+  const doubts = trustRows(report).filter(
+    ({tone, items, isAlwaysShown}) => isAlwaysShown ?? (tone !== 'good' && items === undefined),
   );
-  const entries = causes.map((cause) => {
-    const status = `  ${statusWord(cause, report)}`.padEnd(indent.length);
-    const title = clipped(cause.title, titleWidth).padEnd(titleWidth);
-    const name = nameText(cause);
-    const isNamed = cause.status === 'resolved' || `${cause.title} ${labelText(cause)} ${cause.command}`.includes(name);
-    const notes = dotted(isNamed ? '' : `Name: ${name}`, notesText(cause));
-    return {
-      head: [
-        `${status}${title}${rateText(cause, report).padStart(rateWidth)}`,
-        ...wrapped(factsText(cause, report), indent),
-      ],
-      notes: [...(notes === '' ? [] : wrapped(notes, indent)), ...baselinePageLines(cause.bothBuilds, folder, indent)],
-      command: commandLines(cause, indent),
-      // What the baseline has shown is why the job fails.
-      needsNotes: cause.comparison !== undefined && cause === causes[0],
-    };
+  const all = doubts.map(({label, text, tone}) => ({tone, lines: wrapped(`${label}: ${text}`, '  ', '    ')}));
+  if (all.flatMap(({lines}) => lines).length <= room) return all.flatMap(({lines}) => lines);
+  let left = room - 1;
+  const shown = all.filter(({tone, lines}) => {
+    left -= lines.length;
+    return tone === 'bad' || left >= 0;
   });
-  let left = room - entries.flatMap(({head, command}) => [...head, ...command]).length;
-  return entries.flatMap(({head, notes, command, needsNotes}) => {
-    const shown = needsNotes || notes.length <= left ? notes : [];
-    left -= shown.length;
-    return [...head, ...shown, ...command];
-  });
-}
-
-/** A command is never cut or wrapped, and the size is a comment, so that the whole line can be pasted. */
-function commandLines(cause: ReportedCause, indent: string): string[] {
-  if (cause.command === undefined) return [];
-  const line = `${indent}${logCommand(cause.command)}`;
-  const size = `${cause.small?.isCutShort === true ? 'partly shrunk: ' : ''}${smallText(cause)}`;
-  const whole = `${line}   # ${size}`;
-  return [size === '' || whole.length > WIDTH ? line : whole];
+  const restCount = all.length - shown.length;
+  const rest = restCount === 0 ? [] : [`  ${counted(restCount, 'further note')} in the report`];
+  return [...shown.flatMap(({lines}) => lines), ...rest];
 }
 
 function changeLines(change: ChangeSummary, folder: string): string[] {

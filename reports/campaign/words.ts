@@ -2,8 +2,8 @@
 
 import {isCasePath, listedName} from '../../base/case-path.ts';
 import {groupBy} from '../../base/group-by.ts';
+import {rankOfSeverity} from '../../history/findings/severity.ts';
 import {nameOfBuild} from '../../history/overrides.ts';
-import {RANK_OF_PROXIES, rankOfProgram} from '../../history/through.ts';
 import {COST} from '../baseline/cost-summary.ts';
 import {costText, costWarningText} from '../baseline/cost-words.ts';
 import {differentialRows} from '../baseline/differential-words.ts';
@@ -210,22 +210,18 @@ const TAGS = ['new', 'undecided', 'open', 'old', 'differs', 'resolved', 'accepte
 export const tagOf = ({status, comparison, isDifference}: ReportedCause): (typeof TAGS)[number] =>
   comparison?.verdict ?? (isDifference === true && isActive({status}) ? 'differs' : status);
 
-/** The proxies fail in many ways in each night. What a change has broken in one is the author's business, though. */
-export const isOfProxy = ({intermediary, comparison}: ReportedCause): boolean =>
-  rankOfProgram(intermediary) === RANK_OF_PROXIES && comparison?.verdict !== 'new';
-
 /**
- * What changed comes first, and the proxies last. Within a status, members come before the client, causes that are no
- * known bug before others, and then the frequent ones.
+ * What has changed comes first. Within a status, the worst come first, then causes that are no known bug, those of
+ * the server, and the frequent ones.
  */
 export function sortedCauses({causes}: CampaignReport): ReportedCause[] {
   const isKnown = ({knownBug, bugOnModel}: ReportedCause) => Number((knownBug ?? bugOnModel) !== undefined);
   return causes.toSorted(
     (a, b) =>
-      Number(isOfProxy(a)) - Number(isOfProxy(b)) ||
       TAGS.indexOf(tagOf(a)) - TAGS.indexOf(tagOf(b)) ||
-      rankOfProgram(a.intermediary) - rankOfProgram(b.intermediary) ||
+      rankOfSeverity(a.severity) - rankOfSeverity(b.severity) ||
       isKnown(a) - isKnown(b) ||
+      Number(a.intermediary !== undefined) - Number(b.intermediary !== undefined) ||
       runCountOf(b) - runCountOf(a) ||
       (a.name < b.name ? -1 : 1),
   );

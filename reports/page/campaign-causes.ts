@@ -1,6 +1,6 @@
 // reports/page/campaign-causes.ts: the causes on the page of a campaign. Each is one low row, so that ten fit on a screen.
 import {listedName} from '../../base/case-path.ts';
-import type {CampaignReport, Night, ReportedCause} from '../campaign/campaign-report.ts';
+import type {CampaignReport, Night, ReportedCause, ReportedSymptom} from '../campaign/campaign-report.ts';
 import {
   buildsText,
   commandsOf,
@@ -17,6 +17,8 @@ import {
 import {nameText} from '../campaign/named.ts';
 import {sortedCauses, statusWord, tagOf} from '../campaign/words.ts';
 import {counted} from '../format.ts';
+import {requestText, stackLines, whereText} from '../story/lead-text.ts';
+import {causeFilter} from './campaign-filter.ts';
 import {BOTH_BUILDS, link, runList} from './campaign-links.ts';
 import {nightBars} from './campaign-nights.ts';
 import {commandLine, h} from './dom.ts';
@@ -24,17 +26,23 @@ import {commandLine, h} from './dom.ts';
 /** So few causes leave room for their details. */
 const UNFOLDED_MAX = 2;
 
-export const causeList = (report: CampaignReport): HTMLElement =>
-  h(
+/** Fewer causes are seen at a glance. */
+const FILTERED_MIN = 5;
+
+export function causeList(report: CampaignReport): HTMLElement {
+  const rows = sortedCauses(report).map((cause) => ({cause, element: causeRow(cause, report)}));
+  return h(
     'section',
     {class: 'card', 'aria-label': 'Causes'},
-    ...sortedCauses(report).map((cause) => causeRow(cause, report)),
+    rows.length >= FILTERED_MIN && causeFilter(rows),
+    ...rows.map(({element}) => element),
   );
+}
 
 const note = (text: string): HTMLElement | false => text !== '' && h('p', {class: 'note'}, text);
 
 function causeRow(cause: ReportedCause, report: CampaignReport): HTMLElement {
-  const {page, title, scenarios} = cause;
+  const {page, title, severity, scenarios} = cause;
   const where =
     scenarios.length > 1 ? counted(scenarios.length, 'scenario') : scenarios[0] && listedName(scenarios[0].scenario);
   return h(
@@ -44,8 +52,8 @@ function causeRow(cause: ReportedCause, report: CampaignReport): HTMLElement {
     h(
       'div',
       {class: 'what'},
-      h('h3', {}, link(page, title)),
-      note(dotted(labelText(cause), buildsText(cause, report))),
+      h('h3', {}, h('span', {class: `severity ${severity}`}, severity), ' ', link(page, title)),
+      note(dotted(whereText(cause), labelText(cause), buildsText(cause, report))),
     ),
     h('div', {class: 'count'}, h('b', {}, rateText(cause, report)), where !== undefined && note(`in ${where}`)),
     report.nights.length > 1 && causeHistory(cause, report),
@@ -68,6 +76,15 @@ function causeHistory(cause: ReportedCause, report: CampaignReport): HTMLElement
 const foldedLines = (summary: string, lines: readonly string[]): HTMLElement =>
   h('details', {}, h('summary', {}, summary), h('pre', {}, lines.join('\n')));
 
+const symptomList = (symptoms: readonly ReportedSymptom[]): HTMLElement =>
+  h(
+    'ul',
+    {class: 'runs'},
+    ...symptoms.map((one) =>
+      h('li', {}, link(one.page, one.title), note(dotted(nameText(one), counted(one.runCount, 'run')))),
+    ),
+  );
+
 function causeDetails(cause: ReportedCause, report: CampaignReport): HTMLElement {
   const {small, bothBuilds, binary, scenarios, runs = []} = cause;
   const size = smallText(cause);
@@ -75,7 +92,10 @@ function causeDetails(cause: ReportedCause, report: CampaignReport): HTMLElement
   return h(
     'div',
     {class: 'more'},
+    note(requestText(cause)),
     note(foldedText(cause)),
+    cause.stack && h('pre', {}, stackLines(cause).join('\n')),
+    cause.symptoms && symptomList(cause.symptoms),
     h(
       'p',
       {class: 'note'},
@@ -90,6 +110,7 @@ function causeDetails(cause: ReportedCause, report: CampaignReport): HTMLElement
     ),
     ...commandsOf(cause).map(commandLine),
     binary && foldedLines('Show the events and actions', binary.events),
+    cause.events && foldedLines('Show the events', cause.events),
     nights.length > 1 && foldedLines(`Show ${nights.length} nights`, nights),
     runs.length > 0 && runList(runs),
   );

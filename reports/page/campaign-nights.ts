@@ -50,7 +50,7 @@ export function nightsChart({nights}: CampaignReport): HTMLElement {
   const label = shown.map(nightText).join('; ');
   const svg = svgElement('svg', {width: '100%', height: CHART.height, role: 'img', 'aria-label': label});
   const most = max(shown, ({runCount}) => runCount) ?? 0;
-  const note = `Runs in each night, at most ${grouped(most)}. The number above a bar counts its failed runs.`;
+  const note = `Runs in each night, at most ${grouped(most)}. The number above a bar counts its failures; one run can have several.`;
   const figure = h('figure', {class: 'nights'}, svg, h('figcaption', {class: 'note'}, note));
   new ResizeObserver(() => draw(svg, shown, most)).observe(figure);
   return figure;
@@ -59,7 +59,7 @@ export function nightsChart({nights}: CampaignReport): HTMLElement {
 const failedIn = ({causes}: Night): number => sum(Object.values(causes));
 
 const nightText = (night: Night): string =>
-  `${dayText(night.date)}: ${counted(night.runCount, 'run')}, ${grouped(failedIn(night))} failed, ${counted(Object.keys(night.causes).length, 'cause')}`;
+  `${dayText(night.date)}: ${counted(night.runCount, 'run')}, ${counted(failedIn(night), 'failure')}, ${counted(Object.keys(night.causes).length, 'cause')}`;
 
 /** At most four characters. */
 const shortCount = (count: number): string => (count < 1000 ? String(count) : `${Math.round(count / 1000)}k`);

@@ -7,8 +7,12 @@ export const THE_CAUSE = 'the cause';
 
 export const REPORT_PRIVATELY = 'If it could harm a cluster, report it to etcd privately: see its security policy.';
 
-/** Only a failure of one of our own checks is a reason to write to etcd, and only if neither a known bug nor the user's change explains it. */
-export const isNewInBinary = ({cause, binary, guarantee, isInProgram}: Story): boolean =>
+export const REPORT_VULNERABILITY =
+  'This may be a vulnerability. Do not publish it, and report it to etcd privately: see its security policy.';
+
+/** Only a failure of one of our own checks is a reason to write to etcd privately, and only if neither a known bug nor the user's change explains it. */
+export const isNewInBinary = ({cause, binary, guarantee, isInProgram, severity}: Story): boolean =>
+  severity !== 'minor' &&
   cause.kind === 'new' &&
   binary !== undefined &&
   binary.changed === undefined &&

@@ -1,5 +1,6 @@
 // reports/story/story.ts: a failure, named, reduced and explained, as one document. The terminal, the page, JUnit and the summary of a campaign print
 // it; none of them adds anything. Plain data: it is saved as JSON, and it is the data of the page.
+import type {Severity} from '../../history/findings/severity.ts';
 import type {MemberRole} from '../../history/timeline.ts';
 
 /** A sentence in parts, so that keys and values of users can never be taken for markup. */
@@ -75,6 +76,16 @@ export interface StoryFrame {
   readonly isChanged?: boolean | undefined;
 }
 
+/** Where a maintainer begins to look. */
+export interface Lead {
+  /** The request that has triggered the failure. Absent: no single request has. */
+  readonly request?: string | undefined;
+  /** Of the goroutine that has crashed, hangs or was leaked: etcd's own frames, innermost first. */
+  readonly stack?: readonly StoryFrame[] | undefined;
+  /** If the run shows no stack: the function that handles the request. */
+  readonly handler?: StoryFrame | undefined;
+}
+
 /** An event that matters. */
 export interface StoryEvent {
   readonly atUs: number;
@@ -145,6 +156,10 @@ export interface Story {
     readonly codeVersion: string;
     readonly digest: string;
   };
+  /** Both are absent if only the user's program has failed. */
+  readonly severity?: Severity | undefined;
+  readonly component?: string | undefined;
+  readonly lead?: Lead | undefined;
   /** In order of time. */
   readonly events: readonly StoryEvent[];
   /** It is about a data race in the user's program. */

@@ -13,7 +13,7 @@ import type {RecordedRun} from '../../explain/cause/record-repeatable.ts';
 import {repeatableOf} from '../../explain/cause/record-repeatable.ts';
 import {type Repeatable, without} from '../../explain/cause/repeatable.ts';
 import {candidatesIn} from '../../explain/cause/suspects.ts';
-import {failureOfMember} from '../../explain/cause/whose-bug.ts';
+import {whoseBug} from '../../explain/cause/whose-bug.ts';
 import {Budget, EXPLANATION_EVENTS} from '../../explain/repeat/budget.ts';
 import {isRepeatable} from '../../history/engine.ts';
 import type {CheckName} from '../../history/findings/checks.ts';
@@ -53,7 +53,7 @@ const unknownCause = (plant: string | undefined): Diagnosis => ({plant, cure: un
 export async function attribute(record: RunRecord, place: string, known: KnownCauses): Promise<Attribution> {
   const budget = new Budget(SEARCH_EVENTS);
   // The model has no client or proxy of etcd, so no known bug can be switched off in such a run.
-  if (record.through !== undefined) return {diagnosis: whoseBug(record, place, budget), hasOther: false};
+  if (record.through !== undefined) return {diagnosis: blameIn(record, place, budget), hasOther: false};
   const run = await repeatableIn(record, place);
   if (run === undefined) return {diagnosis: unknownCause(record.plant), hasOther: false};
   const found = await attributionOf(run, known);
@@ -67,10 +67,9 @@ export async function attribute(record: RunRecord, place: string, known: KnownCa
 }
 
 /** A case has asked for its intermediary, so its failure keeps that name. */
-function whoseBug(record: RunRecord, place: string, budget: Budget): Diagnosis {
+function blameIn(record: RunRecord, place: string, budget: Budget): Diagnosis {
   const run = isCasePlan(record.plan) ? undefined : failedRunIn(record, parseRecordedPlan(record.plan, place));
-  const isOfMember = run !== undefined && failureOfMember(run, budget) !== undefined;
-  return {...unknownCause(record.plant), isOpaque: true, ...(isOfMember && {isOfMember})};
+  return {...unknownCause(record.plant), isOpaque: true, ...(run && whoseBug(run, budget))};
 }
 
 /** For a campaign that must know at once whether a run is accepted. The search is made only if accepted bugs have acted. */

@@ -1,15 +1,16 @@
 // runs/causes/campaign-causes.ts: the causes of a campaign while it runs. It gets each failed run, and gives out the work that finds their causes.
 // It makes no run itself. Guarantee: every failed run is counted exactly once, under its cause or as one that waits, and so is each of its independent findings.
 
+import {existsSync} from 'node:fs';
 import {join} from 'node:path';
 import {isCasePath} from '../../base/case-path.ts';
-import type {Cure, Diagnosis} from '../../explain/cause/failure.ts';
+import type {Cure} from '../../explain/cause/failure.ts';
 import {EXPLAIN_SECONDS_MIN} from '../../explain/save-explanation.ts';
 import {selectionOf} from '../../history/counted-findings.ts';
 import {isSeenThrough} from '../../history/findings/independent.ts';
 import {signatureOf, symptomOf} from '../../history/findings/same-failure.ts';
+import {rankOfSeverity} from '../../history/findings/severity.ts';
 import {buildsIn} from '../../history/overrides.ts';
-import {RANK_OF_PROXIES} from '../../history/through.ts';
 import type {FailOn} from '../../reports/campaign/campaign-report.ts';
 import {isFailing} from '../../reports/campaign/failing.ts';
 import {isFixable} from '../../server-core/release/released.ts';
@@ -23,11 +24,11 @@ import type {ResultLine} from '../output/result-line.ts';
 import type {AcceptedFailures} from '../results/accepted-failures.ts';
 import type {CampaignSpec, RunKey} from '../spec.ts';
 import type {Replayed, ReplayTask} from '../state/replay.ts';
-import {rankOfReplay, replayTasks} from '../state/replay-tasks.ts';
+import {replayTasks} from '../state/replay-tasks.ts';
 import type {State} from '../state/state.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
 import type {Attribution} from './attribute.ts';
-import {countedAs, namedFor, nameWithoutIntermediary, rankOfCause} from './culprits.ts';
+import {blamedFinding, countedAs, namedFor, nameOfRun, nameWithoutIntermediary, severityOfCause} from './culprits.ts';
 import {isOpen} from './entries.ts';
 import {canContinue, type Explained, Explanations} from './explanations.ts';
 import type {Found, Group, KeptRun, Replay} from './found.ts';
@@ -43,7 +44,8 @@ import {
   symptomsOf,
 } from './groups.ts';
 import {keptRunsOf} from './kept-runs.ts';
-import {fixesOf, nameOfCure, shortNameOf} from './names.ts';
+import {fixesOf, shortNameOf} from './names.ts';
+import {SameBugs} from './same-bugs.ts';
 import {saveCauses} from './save-causes.ts';
 import {saveReplay} from './save-replay.ts';
 import {secondsToExplain, type Turns} from './search-first.ts';
@@ -71,10 +73,10 @@ export interface CausesOptions extends Pick<PagesOptions, 'changes'> {
 
 /** Runs with one finding that wait for their experiment. Further ones are counted, and get none. */
 const WAITING_MAX = 1_000;
-/** The proxies fail in a dozen ways in every night. The state keeps explanations, so later nights get to the others. */
-const PROXY_EXPLANATIONS_MAX = 2;
-/** A replay or an explanation for a proxy gets at most one of so many parts of the time that is left for such work. */
-const PARTS_FOR_PROXY = 4;
+/** A night on a binary has a dozen minor causes. The state keeps explanations, so later nights get to the others. */
+const MINOR_EXPLANATIONS_MAX = 2;
+/** A replay or an explanation of a minor cause gets at most one of so many parts of the time that is left for such work. */
+const PARTS_FOR_MINOR = 4;
 
 export class CampaignCauses {
   /** Set if the work for causes was ended from outside. */
@@ -86,6 +88,8 @@ export class CampaignCauses {
   private readonly decided = new Map<string, readonly [name: string, hasOther: boolean]>();
   /** Runs whose experiment has started, and causes whose explanation has. Neither is tried twice. */
   private readonly tried = new WeakSet<KeptRun | Group>();
+  /** Causes whose first page was begun. */
+  private readonly described = new WeakSet<Group>();
   private readonly running = new Map<CauseTask, KeptRun | undefined>();
   private readonly comparisons = new Comparisons();
   private readonly pages: PagesToShow;
@@ -93,11 +97,13 @@ export class CampaignCauses {
   /** The open causes that this campaign or its shards should replay. */
   private readonly dueReplays: readonly string[];
   private readonly explanations: Explanations;
-  private proxyExplanationCount = 0;
+  private readonly sameBugs: SameBugs;
+  private minorExplanationCount = 0;
 
   constructor(options: CausesOptions) {
     this.options = options;
     this.explanations = new Explanations(options);
+    this.sameBugs = new SameBugs(options.state);
     const saved = (options.saved ?? []).flatMap((one) => one ?? []);
     // A continued campaign resumes the work that was ended; a merge cannot.
     if (options.local === undefined) this.endedBy = saved.find(({endedBy}) => endedBy)?.endedBy;
@@ -182,14 +188,16 @@ export class CampaignCauses {
   take(secondsLeft: number, turns: Turns & {readonly isEarly?: boolean} = {}): CauseTask | undefined {
     const {explains = true, compares = explains, isEarly = false} = turns;
     const replay = this.nextReplay(secondsLeft, turns);
-    const isSorting = [...this.running.keys()].some(({kind}) => kind !== 'explain' && kind !== 'show');
+    const isSorting = [...this.running.keys()].some(({kind}) => !['explain', 'show', 'describe'].includes(kind));
     const mayExplain = explains && secondsLeft >= EXPLAIN_SECONDS_MIN && (isEarly || !isSorting);
     const explanation = (isWanted: (group: Group) => boolean) =>
       mayExplain ? this.nextExplanation(isWanted, secondsLeft, turns) : undefined;
     const next = () =>
+      this.nextFirstPage() ??
       this.nextAttribution(isEarly) ??
       this.nextComparison({isQuick: true}) ??
       (compares && (isEarly || !isSorting) ? this.pages.next(this.causes.values()) : undefined) ??
+      (mayExplain ? this.nextSameBug() : undefined) ??
       explanation(({comparison}) => comparison?.verdict !== 'undecided') ??
       (compares ? this.nextComparison({isQuick: false}) : undefined) ??
       explanation(() => true) ??
@@ -208,7 +216,11 @@ export class CampaignCauses {
       if (answer?.kind === 'replay') this.finishReplay(task, answer);
       else if (answer?.kind === 'none') this.addReplay({name: task.name, result: 'not-run', why: answer.why});
     } else if (task.kind === 'show') this.pages.finish(task, answer?.kind === 'show');
-    else if (run !== undefined && task.kind === 'compare') {
+    else if (task.kind === 'describe' && answer?.kind === 'describe')
+      groupIn(this.causes, task.name).firstPage = answer.firstPage;
+    else if (task.kind === 'relate' && answer?.kind === 'relate' && answer.isSame) {
+      if (groupIn(this.causes, task.bug).symptomOf === undefined) groupIn(this.causes, task.name).symptomOf = task.bug;
+    } else if (run !== undefined && task.kind === 'compare') {
       const failed = answer?.kind === 'none' ? {comparison: notCompared(answer.why)} : undefined;
       this.comparisons.finish(groupIn(this.causes, task.name), answer?.kind === 'compare' ? answer : failed);
     } else if (run !== undefined && answer?.kind === 'attribute') {
@@ -260,11 +272,12 @@ export class CampaignCauses {
     // A merge cannot compare, so there the verdicts of the shards stand.
     if (baselineOf(this.options.spec, this.options.local) !== undefined) this.comparisons.update(group);
     if (isFirst && this.replays.get(name)?.result !== 'passes') this.explanations.reuse(group);
+    if (isFirst) this.sameBugs.recall(group);
     if (isFirst && !isQuiet) this.options.onCause?.(name);
   }
 
   private settle(run: KeptRun, {diagnosis, hasOther}: Attribution): Group {
-    const group = groupIn(this.causes, nameOf(run, diagnosis));
+    const group = groupIn(this.causes, nameOfRun(run, diagnosis));
     if (group.diagnosis === undefined || group.diagnosis.isUndecided === true) group.diagnosis = diagnosis;
     this.decided.set(keyOfFailure(run), [group.name, hasOther]);
     this.join(group.name, {...run, hasOther});
@@ -283,6 +296,35 @@ export class CampaignCauses {
     const again = job && {...job, baseline: undefined};
     const only = selectionOf(run.finding);
     return {scenario: run.scenario, record: run.record && join(out, run.record), job: again, only, about};
+  }
+
+  /** A page costs a replay. With a baseline, it waits for the comparison, because nobody reads that of an old cause. */
+  private nextFirstPage(): [CauseTask, KeptRun] | undefined {
+    const {out, program, spec} = this.options;
+    for (const group of this.causes.values()) {
+      const hasPage = (group.firstPage ?? group.explanation) !== undefined || this.described.has(group);
+      if (hasPage || !this.hasUnacceptedRun(group) || (spec.baseline !== undefined && !this.needsExplanation(group)))
+        continue;
+      const run = group.runs.find(({record}) => record !== undefined && existsSync(join(out, record)));
+      const source = run && this.sourceOf(run);
+      if (run === undefined || source?.record === undefined) continue;
+      this.described.add(group);
+      const {program: intermediary, package: inPackage} = blamedFinding(run);
+      const blamed = {program: intermediary, package: inPackage};
+      const files = {out, program, path: source.record, needsOwnRecord: run.isAmongOthers === true};
+      return [{kind: 'describe', run: source, name: group.name, blamed, ...files}, run];
+    }
+    return undefined;
+  }
+
+  private nextSameBug(): [CauseTask, KeptRun] | undefined {
+    const groups = [...this.causes.values()].filter((one) => this.hasUnacceptedRun(one) && this.needsExplanation(one));
+    for (let question = this.sameBugs.next(groups); question !== undefined; question = this.sameBugs.next(groups)) {
+      const run = groupIn(this.causes, question.name).runs.find((one) => this.sourceOf(one) !== undefined);
+      const source = run && this.sourceOf(run);
+      if (run !== undefined && source !== undefined) return [{kind: 'relate', run: source, ...question}, run];
+    }
+    return undefined;
   }
 
   /** After --stop-after, the verdict is certain, and the time is for the explanations. */
@@ -352,16 +394,16 @@ export class CampaignCauses {
   private nextReplay(secondsLeft: number, {replaySeconds = Number.POSITIVE_INFINITY}: Turns): ReplayTask | undefined {
     const task = replaySeconds > 0 ? this.toReplay.shift() : undefined;
     if (task === undefined || !Number.isFinite(replaySeconds)) return task;
-    const rank = rankOfReplay(task);
-    const openCount = [task, ...this.toReplay].filter((one) => !one.isResolved && rankOfReplay(one) <= rank).length;
-    const partCount = Math.max(1, openCount) * (rank === RANK_OF_PROXIES ? PARTS_FOR_PROXY : 1);
+    const isMinor = task.severity === 'minor';
+    const rivals = [task, ...this.toReplay].filter((one) => !one.isResolved && (isMinor || one.severity !== 'minor'));
+    const partCount = Math.max(1, rivals.length) * (isMinor ? PARTS_FOR_MINOR : 1);
     // A replay that the time limit ends has no result at all.
     return {...task, secondsMax: Math.min(replaySeconds / partCount, secondsLeft / 2)};
   }
 
   /**
-   * Members come first, then the client, then the proxies. For each, new causes come first, then those that no night has
-   * explained, and then explanations that were cut short.
+   * Minor causes come last. Of the others, those without an explanation come before those whose explanation was cut
+   * short, and then the worst first.
    */
   private nextExplanation(
     isWanted: (group: Group) => boolean,
@@ -372,30 +414,31 @@ export class CampaignCauses {
     const {baseline} = spec;
     // A merge may lack the binaries.
     if (baseline !== undefined && local === undefined) return undefined;
-    const placeOf = ({name, explanation}: Group): number =>
-      Number(state.causes.some((one) => one.name === name)) + Number(explanation !== undefined);
+    const isMinor = (group: Group): boolean => severityOfCause(group) === 'minor';
+    const placeOf = (group: Group): number => 2 * Number(isMinor(group)) + Number(group.explanation !== undefined);
+    const isListed = ({name}: Group): number => Number(state.causes.some((one) => one.name === name));
+    const orderOf = (a: Group, b: Group): number =>
+      placeOf(a) - placeOf(b) ||
+      rankOfSeverity(severityOfCause(a)) - rankOfSeverity(severityOfCause(b)) ||
+      isListed(a) - isListed(b);
     const waiting = [...this.causes.values()].filter(
       (group) => isWanted(group) && this.awaitsExplanation(group, turns),
     );
-    for (const group of waiting.sort((a, b) => rankOfCause(a) - rankOfCause(b) || placeOf(a) - placeOf(b))) {
-      // What a change has broken in the client or a proxy is as urgent as any other failure.
-      const mayWait = rankOfCause(group) > 0 && baseline === undefined && Number.isFinite(secondsLeft);
-      if (mayWait && turns.expectsCauses === true) break;
-      const isRationed = mayWait && rankOfCause(group) === RANK_OF_PROXIES;
-      if (isRationed && this.proxyExplanationCount >= PROXY_EXPLANATIONS_MAX) break;
+    for (const group of waiting.sort(orderOf)) {
+      // What a change has broken is urgent, however little harm it does.
+      const isRationed = isMinor(group) && baseline === undefined && Number.isFinite(secondsLeft);
+      if (isRationed && (turns.expectsCauses === true || this.minorExplanationCount >= MINOR_EXPLANATIONS_MAX)) break;
       const decided = this.comparisons.decidedBy(group);
       const runs = group.runs.filter((one) => this.sourceOf(one) !== undefined);
       const run = decided?.run ?? this.failedReplayIn(group) ?? runs[0];
       const source = run && this.sourceOf(run);
       if (run === undefined || source === undefined) continue;
-      const rivals = waiting.filter(
-        (one) => rankOfCause(one) === rankOfCause(group) && placeOf(one) === placeOf(group),
-      );
-      const rivalCount = isRationed ? PARTS_FOR_PROXY : rivals.length;
+      const rivals = waiting.filter((one) => placeOf(one) === placeOf(group));
+      const rivalCount = isRationed ? PARTS_FOR_MINOR : rivals.length;
       const secondsMax = secondsToExplain(turns, {secondsLeft, eventCount: run.eventCount, rivalCount});
       if (secondsMax === 0) continue;
       this.tried.add(group);
-      if (isRationed) this.proxyExplanationCount++;
+      if (isRationed) this.minorExplanationCount++;
       const names = {
         name: group.name,
         findingName: run.findingName,
@@ -414,6 +457,7 @@ export class CampaignCauses {
     const isReady = spec.baseline === undefined ? group.diagnosis !== undefined : !this.comparisons.isRunning(group);
     if (!isReady || this.tried.has(group) || !this.hasUnacceptedRun(group) || !this.needsExplanation(group))
       return false;
+    if (this.sameBugs.isSymptom(group, this.causes)) return false;
     // Only the shard that has replayed it continues it.
     return (
       group.explanation === undefined ||
@@ -433,9 +477,10 @@ export class CampaignCauses {
     // An explanation confirms its cause with many seeds, so it decides over the first experiment, unless it is undecided.
     const decides = diagnosis.isUndecided !== true && !task.keepsName;
     const isProven = asked.explanation !== undefined && asked.diagnosis?.certainty === 'proven';
-    if (decides && !isProven && nameOf(run, diagnosis) !== asked.name) {
+    if (decides && !isProven && nameOfRun(run, diagnosis) !== asked.name) {
       removeFrom(asked, run);
-      asked.small = undefined;
+      Object.assign(asked, {small: undefined, firstPage: undefined});
+      this.described.delete(asked);
       this.explanations.drop(asked);
       group = this.settle(run, {diagnosis, hasOther: explained.hasOther === true});
       if (asked.diagnosis?.cure === undefined) this.examineAgain(asked);
@@ -471,9 +516,6 @@ export class CampaignCauses {
     this.place({...replay.failed, isAccepted}, {isQuiet});
   }
 }
-
-const nameOf = (run: KeptRun, diagnosis: Diagnosis): string =>
-  nameOfCure(diagnosis) ?? (diagnosis.isOfMember === true ? nameWithoutIntermediary(run) : run.findingName);
 
 function groupIn(groups: Map<string, Group>, name: string): Group {
   const group = groups.get(name) ?? {name, counts: [], runs: []};

@@ -24,9 +24,11 @@ export interface CauseThreadsOptions {
 
 const PURPOSES: Readonly<Record<CauseTask['kind'], Purpose>> = {
   attribute: 'causes',
+  describe: 'causes',
   compare: 'comparisons',
   show: 'comparisons',
   replay: 'replays',
+  relate: 'explanations',
   explain: 'explanations',
 };
 

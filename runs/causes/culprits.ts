@@ -1,11 +1,13 @@
-// runs/causes/culprits.ts: whether a cause is one of the members, of etcd's client or of a proxy. The time for replays and
-// explanations is given out in that order, and pages have it too.
+// runs/causes/culprits.ts: whether a cause is one of the members, of etcd's client, of one of its packages or of a proxy.
+// A finding only says through what its caller went. Experiments decide who is at fault, and the name of the cause keeps that.
 
+import type {Diagnosis} from '../../explain/cause/failure.ts';
+import type {Blamed} from '../../history/findings/component.ts';
 import {isIndependent, isSeenThrough} from '../../history/findings/independent.ts';
 import type {Identity} from '../../history/findings/same-failure.ts';
-import {RANK_OF_PROXIES, rankOfProgram} from '../../history/through.ts';
+import {type Severity, severityOf, worstOf} from '../../history/findings/severity.ts';
 import type {Group, KeptRun} from './found.ts';
-import {nameOfFinding} from './names.ts';
+import {isNameOfCure, nameOfCure, nameOfFinding, packageInName, withoutPackage, withPackage} from './names.ts';
 
 type Named = Pick<KeptRun, 'finding' | 'findingName' | 'scenario'>;
 
@@ -13,18 +15,33 @@ type Named = Pick<KeptRun, 'finding' | 'findingName' | 'scenario'>;
 export const nameWithoutIntermediary = ({finding, findingName, scenario}: Named): string =>
   isSeenThrough(finding) ? nameOfFinding({...finding, program: undefined}, scenario) : findingName;
 
+/** The name of the cause that the experiments have given this run. */
+export function nameOfRun(run: Named, diagnosis: Diagnosis): string {
+  const {isOfMember, memberFinding, package: inPackage} = diagnosis;
+  const ofMember =
+    memberFinding === undefined ? nameWithoutIntermediary(run) : nameOfFinding(memberFinding, run.scenario);
+  const own = inPackage === undefined ? run.findingName : withPackage(run.findingName, inPackage);
+  return nameOfCure(diagnosis) ?? (isOfMember === true ? ofMember : own);
+}
+
 /** The run as it counts under the cause with this name. Its finding stays, because that selects it in the record. */
 export const namedFor = (name: string, run: KeptRun): KeptRun =>
-  name === nameWithoutIntermediary(run) ? {...run, findingName: name} : run;
+  isSeenThrough(run.finding) && !isNameOfCure(name) ? {...run, findingName: name} : run;
 
-/** Its finding, without the intermediary if the same rule has failed without that. */
-export const blamedFinding = (run: Named): Identity =>
-  isSeenThrough(run.finding) && run.findingName === nameWithoutIntermediary(run)
-    ? {...run.finding, program: undefined}
-    : run.finding;
+/** Its finding, with the program and the package that its name blames. */
+export function blamedFinding({finding, findingName}: Named): Identity & Blamed {
+  if (!isSeenThrough(finding)) return finding;
+  const namesProgram = withoutPackage(findingName).includes(`-${finding.program}`);
+  return namesProgram ? {...finding, package: packageInName(findingName)} : {...finding, program: undefined};
+}
 
-export const rankOfCause = ({counts}: Group): number =>
-  Math.min(RANK_OF_PROXIES, ...counts.map(({like}) => rankOfProgram(blamedFinding(like).program)));
+/** Other violations of the same failure can be worse than its main finding. They are known only for failures of members. */
+function severityOfRun(run: KeptRun): Severity {
+  return worstOf([severityOf(blamedFinding(run)), isSeenThrough(run.finding) ? undefined : run.severity]);
+}
+
+export const severityOfCause = ({counts}: Pick<Group, 'counts'>): Severity =>
+  worstOf(counts.map(({like}) => severityOfRun(like)));
 
 /**
  * What --stop-after counts. The causes of one client or proxy count as one, and so do the members' findings that hide nothing
@@ -32,6 +49,6 @@ export const rankOfCause = ({counts}: Group): number =>
  */
 export function countedAs(group: Group): Group | string {
   const findings = group.counts.map(({like}) => blamedFinding(like));
-  if (rankOfCause(group) > 0) return findings[0]?.program ?? group;
+  if (findings.length > 0 && findings.every(({program}) => program !== undefined)) return findings[0]?.program ?? group;
   return findings.length > 0 && findings.every(isIndependent) ? 'independent' : group;
 }

@@ -6,8 +6,10 @@ import {listedName} from '../../base/case-path.ts';
 import type {Cure, Diagnosis} from '../../explain/cause/failure.ts';
 import {cutInside} from '../../explain/story/causality/phrases.ts';
 import {checkNamed} from '../../history/findings/checks.ts';
+import {componentOf} from '../../history/findings/component.ts';
 import {isIndependent, isSeenThrough} from '../../history/findings/independent.ts';
 import {assertionOf} from '../../history/findings/same-failure.ts';
+import {type Severity, worstOf} from '../../history/findings/severity.ts';
 import {releasesIn} from '../../library/file/release-range.ts';
 import {baselinePagePath} from '../../reports/baseline/baseline-page.ts';
 import type {BaselineComparison, ReportedCause} from '../../reports/campaign/campaign-report.ts';
@@ -22,13 +24,14 @@ import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {versionOf} from '../../server-core/release/release.ts';
 import {RELEASED} from '../../server-core/release/released.ts';
 import {notCompared} from '../baseline/runs/compare-failure.ts';
-import {blamedFinding} from './culprits.ts';
+import {storedSeverityOf} from '../state/state.ts';
+import {blamedFinding, severityOfCause} from './culprits.ts';
 import type {Entry} from './entries.ts';
 import {groupsOf, isDifferenceEntry} from './entries.ts';
 import type {Found, KeptRun} from './found.ts';
 import {runCountOf} from './found.ts';
 import {KEPT_MAX, shortestFirst} from './groups.ts';
-import {nameOfFinding, printedNameOf, reportedNames} from './names.ts';
+import {fixesOf, nameOfFinding, printedNameOf, reportedNames} from './names.ts';
 import {titleOf, withoutPreamble} from './titles.ts';
 
 /** Where commands are run. */
@@ -61,11 +64,24 @@ export function factsOf(entry: Entry) {
   return {
     title: titleOfEntry(entry, first, diagnosis?.certainty === 'proven' ? diagnosis.cure : undefined),
     check: earlier?.check ?? first?.finding.check ?? '',
+    severity: severityOfEntry(entry, diagnosis?.cure),
+    component: first === undefined ? earlier?.component : componentOf(blamedFinding(first)),
     cure: diagnosis?.cure,
     certainty: diagnosis?.certainty ?? 'unknown',
     releases: releases.length > 0 ? releases : (earlier?.releases ?? []),
     isExplained: explanation !== undefined || (earlier?.isExplained === true && earlier.name === entry.name),
   };
+}
+
+const ADVISORY = /^(?:CVE|GHSA)-/;
+
+/** It never falls, because a later night may see only a milder symptom of the bug. */
+function severityOfEntry(entry: Entry, cure: Cure | undefined): Severity {
+  const {earlier} = entry;
+  const groups = groupsOf(entry);
+  if (fixesOf({cure}).some((id) => ADVISORY.test(id))) return 'security';
+  if (groups.length === 0) return storedSeverityOf(must(earlier, 'a cause has a run or a past'));
+  return worstOf([...groups.map(severityOfCause), earlier?.name === entry.name ? earlier.severity : undefined]);
 }
 
 const isTitleOfBug = (title: string): boolean =>
@@ -177,10 +193,14 @@ export function reportedCause(
   const isShown = comparison !== undefined && comparison.verdict !== 'old' && found.shown?.includes(name) === true;
   const experiment = first?.experiment ?? comparison?.experiment;
   const small = explanation && `${explanation.folder}/small.json`;
-  // The record of a difference from the model passes. With a baseline it can fail the job, and so must its command.
-  const record = isReal || (isDifference && hasBaseline) ? undefined : first?.record;
+  const firstPage = groups.find((one) => one.firstPage !== undefined)?.firstPage;
+  // A command must be about this failure, whatever else its run has.
+  const record = isReal
+    ? undefined
+    : (firstPage?.record ?? (first?.isAmongOthers === true ? undefined : first?.record));
+  const lead = explanation?.lead ?? firstPage?.lead;
   // The records of an earlier night replay only on its build, so the command takes tonight's run of the same plan, or else any.
-  const ofReplay = likesOf(entry).find(({replayOf}) => replayOf === name)?.record;
+  const ofReplay = likesOf(entry).find(({replayOf, isAmongOthers}) => replayOf === name && !isAmongOthers)?.record;
   const replayed = (explanation?.reused === 'other-programs' ? (ofReplay ?? record) : undefined) ?? small ?? record;
   const isSmall = replayed === small || replayed === ofReplay;
   const {faults, operations, steps, requests} = (isSmall ? explanation : undefined) ?? {};
@@ -191,6 +211,9 @@ export function reportedCause(
     status,
     title: facts.title,
     check: facts.check,
+    severity: facts.severity,
+    component: facts.component,
+    ...lead,
     ...(intermediary !== undefined && {intermediary}),
     detail: [detailOf(entry, facts, date), isReal || comparison?.isUnfinished ? '' : earlyEndOf(entry, found)]
       .filter(Boolean)
@@ -215,7 +238,8 @@ export function reportedCause(
     ...(small === undefined &&
       record !== undefined &&
       !isDifference && {explain: `${program} explain ${shellWord(join(out, record))}`}),
-    page: explanation && `${explanation.folder}/index.html`,
+    page: explanation === undefined ? firstPage?.page : `${explanation.folder}/index.html`,
+    events: explanation === undefined ? firstPage?.events : undefined,
     small:
       small === undefined
         ? undefined

@@ -6,7 +6,7 @@ import type {EarlierCause, Past, State} from '../state/state.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
 import type {Alike, Found, Group, Replay} from './found.ts';
 import {findingNamesOf, isOfDifference, symptomsOf} from './groups.ts';
-import {haveOtherDetails, isAmong, nameOfCure, shortNameOf} from './names.ts';
+import {haveOtherDetails, isAmong, nameOfCure, shortNameOf, withoutPackage} from './names.ts';
 
 export interface Entry {
   readonly name: string;
@@ -69,8 +69,10 @@ export function entriesOf(evidence: Evidence): Entry[] {
   }
   const entries = [...byName].map(([name, {own, resembling}]): Entry => {
     const same = state.causes.find((one) => one.name === name);
-    // An earlier release has named the cause without its detail.
-    const short = state.causes.find((one) => one !== same && one.name === shortNameOf(name));
+    // An earlier release has named the cause without its detail or its package.
+    const short = state.causes.find(
+      (one) => one !== same && [withoutPackage(name), shortNameOf(name)].includes(one.name),
+    );
     const former = state.causes.filter(
       (one) => !byName.has(one.name) && ((one === short && same === undefined) || wasNameOf(own, one)),
     );

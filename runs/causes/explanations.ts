@@ -44,7 +44,7 @@ export interface Explained {
   readonly hasOther?: boolean;
   readonly diagnosis: ExplainedDiagnosis;
   readonly folder: string;
-  readonly story: Pick<Story, 'title' | 'small'>;
+  readonly story: Pick<Story, 'title' | 'small' | 'lead'>;
   /** Of the story. */
   readonly eventCount?: number;
   readonly isCutShort?: boolean;
@@ -131,6 +131,7 @@ function savedOf(
     folder: pathInside(out, folder),
     title: story.title,
     lines: [...lines],
+    lead: story.lead,
     faults,
     operations,
     steps,

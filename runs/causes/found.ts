@@ -8,6 +8,7 @@ import {writeText} from '../../base/host/files.ts';
 import {readVersioned} from '../../base/host/versioned-file.ts';
 import type {Diagnosis} from '../../explain/cause/failure.ts';
 import type {Finding} from '../../history/findings/finding.ts';
+import {SEVERITIES} from '../../history/findings/severity.ts';
 import {placeCodeSchema, situationPartSchema} from '../../history/situation-schema.ts';
 import {NAME_PATTERN} from './names.ts';
 
@@ -40,8 +41,12 @@ const keptRun = z.object({
   /** The violation that users care about most, and its name. */
   finding: findingSchema,
   findingName: nameSchema,
+  /** The worst of the violations that it stands for. Absent in the files of etcdsim 0.8.0 and earlier. */
+  severity: z.enum(SEVERITIES).optional(),
   eventCount: count,
   record: inside.optional(),
+  /** Commands that take its record would be about another of its failures. */
+  isAmongOthers: z.boolean().optional(),
   reproduce: z.string(),
   /** It is the replay of an earlier failure with this name. */
   replayOf: nameSchema.optional(),
@@ -64,10 +69,23 @@ const keptRun = z.object({
 /** Runs that differ in nothing that a report shows. */
 const alike = z.object({like: keptRun, count});
 
+const frame = z.object({name: z.string(), file: z.string(), line: z.int()});
+
+/** See `Lead` of a story. */
+const lead = z.object({
+  request: z.string().optional(),
+  stack: z.array(frame).readonly().optional(),
+  handler: frame.optional(),
+});
+
+/** What one failed run shows, before anything is shrunk. `record`: one in which this failure is the main one. */
+const firstPage = z.object({page: inside, record: inside, lead: lead.optional(), events: z.array(z.string())});
+
 export const explanationSchema = z.object({
   folder: inside,
   title: z.string(),
   lines: z.array(z.string()),
+  lead: lead.optional(),
   faults: count,
   operations: count,
   /** Absent in older files. `requests`: only if those of all services are counted. */
@@ -150,6 +168,9 @@ const group = z.object({
   counts: z.array(alike),
   /** The shortest ones. */
   runs: z.array(keptRun),
+  firstPage: firstPage.optional(),
+  /** The cause whose bug it has too; see same-bugs.ts. */
+  symptomOf: nameSchema.optional(),
   explanation: explanationSchema.optional(),
   /** With the baseline. Absent: none has ended. */
   comparison: comparison.optional(),
@@ -186,6 +207,7 @@ const found = z.object({
 export type KeptRun = z.infer<typeof keptRun>;
 export type Alike = z.infer<typeof alike>;
 export type SavedExplanation = z.infer<typeof explanationSchema>;
+export type FirstPage = z.infer<typeof firstPage>;
 export type SmallCase = z.infer<typeof smallCaseSchema>;
 export type Trials = z.infer<typeof trials>;
 export type Group = z.infer<typeof group>;

@@ -49,6 +49,7 @@ const ALIKE = [
   'replayOf',
   'twinVerdict',
   'isFurther',
+  'severity',
 ] as const;
 
 /** `count` can be negative. */

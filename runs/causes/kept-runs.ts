@@ -2,9 +2,11 @@
 // independent finding. What the baseline has too never stands for it, and what only follows from its first difference is no further cause.
 
 import {must} from '../../base/assert.ts';
+import {mainFinding} from '../../explain/cause/failure.ts';
 import {failuresAmong, selectionOf} from '../../history/counted-findings.ts';
 import {isDifference, isIndependent} from '../../history/findings/independent.ts';
 import {type Identity, isSameFailure, signatureOf} from '../../history/findings/same-failure.ts';
+import {severityOf, worstOf} from '../../history/findings/severity.ts';
 import {selectionOverride} from '../../history/overrides.ts';
 import {optionsFor} from '../../reports/reproduce.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
@@ -31,8 +33,15 @@ export function keptRunOf(line: ResultLine, given: readonly Identity[], {plant, 
   const naming = namingFindings({findings});
   const open = naming.find((one) => !accepted.hasFinding(one, scenario));
   const finding = must(open ?? naming[0], 'a failed run has a finding');
+  const selection = selectionOf(finding);
+  const main = mainFinding({findings: (line.findings ?? []).map((one) => ({...one, kind: verdict}))});
+  const isAmongOthers = selection !== undefined && (main === undefined || signatureOf(main) !== signatureOf(finding));
+  const selecting = isAmongOthers ? optionsFor({overrides: [selectionOverride(selection)]}) : [];
   return {
-    ...{scenario, release, seed, plant, finding, eventCount, reproduce},
+    ...{scenario, release, seed, plant, finding, eventCount},
+    reproduce: [reproduce, ...selecting].join(' '),
+    ...(isAmongOthers && {isAmongOthers}),
+    severity: worstOf(findings.map(severityOf)),
     findingName: nameOfFinding(finding, scenario),
     releases: [...releases],
     record: folder === undefined ? undefined : `${folder}/run.json`,
@@ -56,10 +65,7 @@ function byReason(differing: readonly KeptRun[], {accepted}: Context): KeptRun[]
 }
 
 function ofDifferences(line: ResultLine, context: Context): KeptRun[] {
-  const all = (line.differences ?? []).map((one) => {
-    const option = optionsFor({overrides: [selectionOverride(must(selectionOf(one), 'a difference is independent'))]});
-    return keptRunOf({...line, reproduce: [line.reproduce, ...option].join(' ')}, [one], context);
-  });
+  const all = (line.differences ?? []).map((one) => keptRunOf(line, [one], context));
   // One that every run has must hide no other, and without a baseline nothing says which that is.
   if (!context.hasBaseline) return byReason(all, context);
   if (line.twin === undefined) return all;

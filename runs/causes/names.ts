@@ -8,6 +8,7 @@ import {masked} from '../../history/findings/masked.ts';
 import {RULES} from '../../history/findings/rules.ts';
 import type {Identity} from '../../history/findings/same-failure.ts';
 import {assertionOf, outlineOf} from '../../history/findings/same-failure.ts';
+import {CLIENT_PACKAGES, type ClientPackage} from '../../history/through.ts';
 import type {Measure} from '../../reports/baseline/cost-summary.ts';
 import type {Named} from '../../reports/campaign/named.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
@@ -76,6 +77,19 @@ export function shortNameOf(name: string): string {
   return short !== name && isNameOfFinding(name) ? short : name;
 }
 
+const IN_PACKAGE = new RegExp(`[.-]in-(${CLIENT_PACKAGES.join('|')})$`);
+
+export const withoutPackage = (name: string): string => name.replace(IN_PACKAGE, '');
+
+export const packageInName = (name: string): ClientPackage | undefined =>
+  CLIENT_PACKAGES.find((one) => one === IN_PACKAGE.exec(name)?.[1]);
+
+/** For a failure that needs a package of the Go client. The package is a last detail, so accepting it accepts no other. */
+export function withPackage(name: string, inPackage: ClientPackage): string {
+  const plain = withoutPackage(name);
+  return `${plain}${plain.includes(DETAIL) ? '-' : DETAIL}in-${inPackage}`;
+}
+
 const PRINTED_LENGTH_MAX = 50;
 const HASH_LENGTH = 6;
 /** Words that many names have. Users accept printed names, so this list must not change. */
@@ -119,7 +133,9 @@ export const reportedNames = (name: string): Named =>
 /** Is the name one of these: whole or as it is printed, with or without its detail? */
 export const isAmong = (name: string, names: readonly string[]): boolean =>
   names.length > 0 &&
-  [name, shortNameOf(name)].some((one) => names.includes(one) || names.includes(printedNameOf(one)));
+  [name, withoutPackage(name), shortNameOf(name)].some(
+    (one) => names.includes(one) || names.includes(printedNameOf(one)),
+  );
 
 /** Do two names say that different things are wrong, by the same rule? */
 export const haveOtherDetails = (a: string, b: string): boolean =>

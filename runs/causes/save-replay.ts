@@ -49,5 +49,6 @@ export function saveReplay(
     isNameOfFinding(name) && assertionOf(failed.finding) === undefined && symptomOf(failed.finding) === small.symptom;
   // An earlier release has named the cause without its detail.
   const own = isSame && shortNameOf(failed.findingName) !== name ? {findingName: name} : {};
-  return {name, trials, result: 'fails', failed: {...failed, ...own, replayOf: name}};
+  // `replay` takes no selection. The first page of the cause gets a record that needs none.
+  return {name, trials, result: 'fails', failed: {...failed, ...own, reproduce, replayOf: name}};
 }

@@ -6,7 +6,8 @@ import {readText} from '../../base/host/files.ts';
 import type {UserOutput} from '../../base/host/user-output.ts';
 import {InputError} from '../../base/input-error.ts';
 import {SMALL_FILE} from '../../base/run-files.ts';
-import {type Diagnosis, mainFinding} from '../../explain/cause/failure.ts';
+import {type Diagnosis, failedRunIn, mainFinding} from '../../explain/cause/failure.ts';
+import {needsTriggers} from '../../explain/cause/triggers.ts';
 import {atPace, explanationEvents} from '../../explain/repeat/budget.ts';
 import type {FolderChoice} from '../../explain/repeat/run-folder.ts';
 import {runFolder} from '../../explain/repeat/run-folder.ts';
@@ -33,7 +34,10 @@ import {replayEarlier, smallCaseOf} from '../state/replay.ts';
 import type {Attribution, KnownCauses} from './attribute.ts';
 import {attribute, hasOtherThan} from './attribute.ts';
 import {type Explained, folderOfCause} from './explanations.ts';
+import {type FirstPageOptions, writeFirstPage} from './first-page.ts';
+import type {FirstPage} from './found.ts';
 import {nameOfCure} from './names.ts';
+import type {SameBugQuestion} from './same-bugs.ts';
 
 /** Where a thread gets a failed run: from its record, or by making it again. */
 export interface RunSource {
@@ -82,11 +86,23 @@ export interface ShowTask extends ShowOptions {
   readonly run: RunSource;
 }
 
-export type CauseTask = ReplayTask | AttributeTask | CompareTask | ExplainTask | ShowTask;
+export interface FirstPageTask extends FirstPageOptions {
+  readonly kind: 'describe';
+  readonly run: RunSource;
+}
+
+interface SameBugTask extends SameBugQuestion {
+  readonly kind: 'relate';
+  readonly run: RunSource;
+}
+
+export type CauseTask = ReplayTask | AttributeTask | FirstPageTask | SameBugTask | CompareTask | ExplainTask | ShowTask;
 
 export type CauseAnswer =
   | ({readonly kind: 'replay'} & Replayed)
   | ({readonly kind: 'attribute'} & Attribution)
+  | {readonly kind: 'describe'; readonly firstPage: FirstPage}
+  | {readonly kind: 'relate'; readonly isSame: boolean}
   | ({readonly kind: 'compare'} & Compared)
   | ({readonly kind: 'explain'} & Explained)
   | {readonly kind: 'show'}
@@ -97,7 +113,7 @@ const SEARCHING_PART = 0.65;
 
 /** Such tasks can take minutes, so they share the threads with the runs. */
 export const isLong = (task: CauseTask): boolean =>
-  task.kind === 'explain' || task.kind === 'replay' || (task.kind === 'compare' && !task.isQuick);
+  ['explain', 'replay', 'relate'].includes(task.kind) || (task.kind === 'compare' && !task.isQuick);
 
 /** See PoolOptions.needsProcess. */
 export const startsRealMembers = (task: CauseTask): boolean => task.kind === 'replay' && task.spec.binaries.length > 0;
@@ -112,6 +128,8 @@ export async function doCauseTask(task: CauseTask): Promise<CauseAnswer> {
       return {kind: 'show'};
     }
     if (task.kind === 'show' || record?.verdict !== 'violation') return {kind: 'none', why: 'it has no record'};
+    if (task.kind === 'describe') return {kind: 'describe', firstPage: await writeFirstPage(record, task)};
+    if (task.kind === 'relate') return {kind: 'relate', isSame: hasSameBug(record, task)};
     if (task.kind === 'explain') {
       const seconds = SEARCHING_PART * (task.secondsMax ?? Number.POSITIVE_INFINITY);
       return await atPace(explanationEvents(engineOf(record)) / seconds, (isHurried) =>
@@ -129,6 +147,12 @@ export async function doCauseTask(task: CauseTask): Promise<CauseAnswer> {
     if (error instanceof InputError) return {kind: 'none', why: error.message};
     throw error;
   }
+}
+
+function hasSameBug(record: RunRecord, {run: source, triggers}: SameBugTask): boolean {
+  if (isCasePlan(record.plan)) return false;
+  const run = failedRunIn(record, parseRecordedPlan(record.plan, placeOf(source)));
+  return run !== undefined && needsTriggers(run, triggers);
 }
 
 async function withExperiment(
@@ -176,7 +200,7 @@ async function explain(record: RunRecord, task: ExplainTask, isHurried: () => bo
   const told = await explainRecord(record, placeOf(run), folderFor, output, task);
   if (told?.page === undefined) return {kind: 'none', why};
   const folder = dirname(told.page);
-  const story = {title: told.story.title, small: told.story.small};
+  const story = {title: told.story.title, small: told.story.small, lead: told.story.lead};
   const binary = told.story.binary && {
     model: modelLines(told.story),
     events: [...eventLines(told.story), ...actionLines(told.story)],

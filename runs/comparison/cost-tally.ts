@@ -6,7 +6,7 @@ import {groupBy} from '../../base/group-by.ts';
 import {reasonOf} from '../../base/host/file-failure.ts';
 import {makeFolder} from '../../base/host/write-file.ts';
 import {COST, type CostSummary, type ReportedCost} from '../../reports/baseline/cost-summary.ts';
-import {logLine} from '../../reports/campaign/terminal.ts';
+import {logLine} from '../../reports/campaign/log-line.ts';
 import {listed} from '../../reports/format.ts';
 import type {CostPart} from '../baseline/cost/part.ts';
 import {nameOfCost} from '../causes/names.ts';

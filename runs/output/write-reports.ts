@@ -12,9 +12,10 @@ import {annotationLines} from '../../reports/campaign/annotations.ts';
 import type {CampaignReport} from '../../reports/campaign/campaign-report.ts';
 import {COVER_PROFILE, coverProfile} from '../../reports/campaign/cover-profile.ts';
 import {junitXml} from '../../reports/campaign/junit.ts';
+import {logLine} from '../../reports/campaign/log-line.ts';
 import {SUMMARY_BYTES_MAX, summaryMarkdown} from '../../reports/campaign/markdown.ts';
 import {reviewLines} from '../../reports/campaign/review.ts';
-import {finalLines, logLine} from '../../reports/campaign/terminal.ts';
+import {finalLines} from '../../reports/campaign/terminal.ts';
 
 const PAGE = 'index.html';
 const SHARED_PAGE = 'campaign.html';

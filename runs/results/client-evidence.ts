@@ -13,7 +13,6 @@ function buildWithUntestedClient(overrides: readonly PlanOverride[]): Build | un
 export function evidenceOfClient(overrides: readonly PlanOverride[], {requiresAll = false} = {}): Evidence[] {
   const build = buildWithUntestedClient(overrides);
   if (build === undefined || !(requiresAll || build.isClientBroken === true)) return [];
-  const advice =
-    build.isClientBroken === true ? 'make its driver compile' : 'give it a driver, or drop --require-all';
+  const advice = build.isClientBroken === true ? 'make its driver compile' : 'give it a driver, or drop --require-all';
   return [{count: 0, lack: 'the Go client and TLS were not tested', advice}];
 }

@@ -17,6 +17,7 @@ import {entriesOf, groupsOf, isDifferenceEntry, isOpen, namesOf, replayOf} from 
 import {runCountOf} from '../causes/found.ts';
 import {findingNamesOf} from '../causes/groups.ts';
 import {isAmong, nameOfReason, partsOf, printedNameOf, UNTESTED_CHANGE} from '../causes/names.ts';
+import {oneForEachBug} from '../causes/same-bugs.ts';
 import {withDistinctTitles} from '../causes/titles.ts';
 import {countedSituations} from '../jobs/situation-counts.ts';
 import type {Manifest} from '../output/manifest.ts';
@@ -50,7 +51,9 @@ export function makeReport(input: ReportInput): CampaignReport {
   const resultCount = (result: string) => found.replays.filter((one) => one.result === result).length;
   const {baseline} = spec;
   const context = {date: tonight.date, isReal: !isSimulated, hasBaseline: baseline !== undefined};
-  const causes = withDistinctTitles(entries.map((entry) => reportedCause(entry, input, context)));
+  const bugs = new Map(entries.map(({name, own, earlier}) => [name, (own ?? earlier)?.symptomOf]));
+  const reported = withDistinctTitles(entries.map((entry) => reportedCause(entry, input, context)));
+  const causes = oneForEachBug(reported, (name) => bugs.get(name));
   const cost = costOf(input);
   return {
     ...outcomeOf(input, entries, causes, cost),

@@ -139,6 +139,7 @@ function earlierCauseOf(entry: Entry, {baseline}: Manifest['spec'], keep: Keep):
     name,
     formerNames: [...formerNames],
     ...factsOf(entry),
+    symptomOf: own?.symptomOf ?? earlier?.symptomOf,
     // A continuation can still find the bug, which then gives the cause its name.
     ...(told?.isCutShort === true && {isExplained: false}),
     findingNames: [...new Set([...(earlier?.findingNames ?? []), ...groups.flatMap(findingNamesOf)])],

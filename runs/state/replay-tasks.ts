@@ -2,14 +2,13 @@
 
 import {join} from 'node:path';
 import type {Rate} from '../../explain/fix/rate.ts';
-import {programInSymptom} from '../../history/findings/same-failure.ts';
-import {rankOfProgram} from '../../history/through.ts';
+import {rankOfSeverity} from '../../history/findings/severity.ts';
 import {REPLAYS_FOLDER} from '../causes/found.ts';
 import {printedNameOf} from '../causes/names.ts';
 import type {LocalFiles} from '../local-files.ts';
 import type {CampaignSpec} from '../spec.ts';
 import type {ReplayTask} from './replay.ts';
-import {nightsBefore, pastOf, type State, type StoredNight} from './state.ts';
+import {nightsBefore, pastOf, type State, type StoredNight, storedSeverityOf} from './state.ts';
 
 interface Campaign {
   readonly out: string;
@@ -18,13 +17,14 @@ interface Campaign {
   readonly local?: LocalFiles | undefined;
 }
 
-export const rankOfReplay = ({small}: ReplayTask): number => rankOfProgram(programInSymptom(small.symptom));
+const rankOfReplay = ({severity}: ReplayTask): number => rankOfSeverity(severity);
 
-/** Shards divide them. Those of members come first, then open causes, and of those, the ones for which the last nights had no time. */
+/** Shards divide them. The worst come first, then open causes, and of those, the ones for which the last nights had no time. */
 export function replayTasks({out, state, spec, local}: Campaign): ReplayTask[] {
   if (local === undefined) return [];
   const nights = nightsBefore(state, spec.id);
-  const tasks = state.causes.flatMap(({name, formerNames, check, small, cure}): ReplayTask[] => {
+  const tasks = state.causes.flatMap((cause): ReplayTask[] => {
+    const {name, formerNames, check, small, cure} = cause;
     if (small === undefined) return [];
     const isResolved = pastOf([name, ...formerNames], nights)?.resolvedOn !== undefined;
     const folder = join(out, REPLAYS_FOLDER, printedNameOf(name));
@@ -32,22 +32,8 @@ export function replayTasks({out, state, spec, local}: Campaign): ReplayTask[] {
     const lacksDefect = cure?.kind === 'no-defect' && spec.plant !== name;
     const inNights = rateIn(nights, name);
     const quietNightCount = nights.length - nights.findLastIndex(({causes}) => Object.hasOwn(causes, name));
-    return [
-      {
-        kind: 'replay',
-        name,
-        check,
-        small,
-        spec,
-        local,
-        bugs,
-        lacksDefect,
-        inNights,
-        quietNightCount,
-        isResolved,
-        folder,
-      },
-    ];
+    const past = {bugs, lacksDefect, inNights, quietNightCount, isResolved};
+    return [{kind: 'replay', name, check, severity: storedSeverityOf(cause), small, spec, local, folder, ...past}];
   });
   const lastOf = ({name}: ReplayTask): number => nights.findLastIndex(({replayed}) => replayed?.includes(name));
   return tasks

@@ -21,6 +21,7 @@ import {FixTrials, type Reproduction, type TriedRun} from '../../explain/fix/try
 import {engineOf, releasesWithBinary} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {symptomOf} from '../../history/findings/same-failure.ts';
+import type {Severity} from '../../history/findings/severity.ts';
 import {binariesIn, buildOverridesIn, buildsIn, choiceOf, planFileOverride} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {readSituation, type Situation} from '../../history/situation.ts';
@@ -44,6 +45,7 @@ export interface ReplayTask {
   readonly kind: 'replay';
   readonly name: string;
   readonly check: string;
+  readonly severity: Severity;
   readonly small: SmallCase;
   /** Tonight's campaign. Only its own cases run, whatever file a state names. */
   readonly spec: CampaignSpec;

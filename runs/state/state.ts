@@ -1,11 +1,14 @@
 // runs/state/state.ts: what lasts from night to night (--state): the causes with their small cases, and what each night found.
 // Guarantee: state.json is replaced in one step, after the folders that it names are written. A file that cannot be read is never overwritten.
+
 import {existsSync} from 'node:fs';
 import {join} from 'node:path';
 import {z} from 'zod';
 import {isFolder, writeText} from '../../base/host/files.ts';
 import {readVersioned} from '../../base/host/versioned-file.ts';
 import {InputError} from '../../base/input-error.ts';
+import {programInSymptom} from '../../history/findings/same-failure.ts';
+import {SEVERITIES, type Severity, severityOfCheck} from '../../history/findings/severity.ts';
 import {explanationSchema, nameSchema, smallCaseSchema} from '../causes/found.ts';
 
 const FORMAT = {format: 'etcdsim-state', formatVersion: 1} as const;
@@ -20,6 +23,11 @@ const earlierCause = z.object({
   formerNames: z.array(nameSchema),
   title: z.string(),
   check: z.string(),
+  /** Both are absent in the states of etcdsim 0.8.0 and earlier. */
+  severity: z.enum(SEVERITIES).optional(),
+  component: z.string().optional(),
+  /** The cause whose bug it has too. */
+  symptomOf: nameSchema.optional(),
   /** The names and the symptoms of the findings that it has caused. */
   findingNames: z.array(nameSchema),
   symptoms: z.array(z.string()),
@@ -124,4 +132,9 @@ export function pastOf(names: readonly string[], nights: readonly StoredNight[])
     if (past !== undefined && names.some((name) => resolved.includes(name))) past = {...past, resolvedOn: date};
   }
   return past;
+}
+
+/** An older state has only the check, and the program in the symptom of its reproduction. */
+export function storedSeverityOf({severity, check, small}: EarlierCause): Severity {
+  return severity ?? (programInSymptom(small?.symptom ?? '') === 'grpc-proxy' ? 'minor' : severityOfCheck(check));
 }

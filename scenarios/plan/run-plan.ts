@@ -62,6 +62,8 @@ export interface RunOptions extends RunOrigin {
   readonly traced?: boolean;
   /** Stop after this kernel event, even if operations are open. The history of a run that is stopped by this is not checked. */
   readonly untilEvent?: number | undefined;
+  /** The same for a virtual time. */
+  readonly untilUs?: number | undefined;
   /** Records each step of the members, for a picture. */
   readonly steps?: StepRecording;
   readonly transcript?: Transcript;
@@ -99,14 +101,15 @@ export function runPlan(plan: Plan, options: RunOptions): RunOutcome {
 function runOn(port: SimulatedCluster, plan: Plan, options: RunOptions): RunOutcome {
   const {run, proxyFindings} = begin(port, plan, options);
   const {continues = false} = plan;
-  const {untilEvent = Number.POSITIVE_INFINITY} = options;
+  const {untilEvent = Number.POSITIVE_INFINITY, untilUs = Number.POSITIVE_INFINITY} = options;
+  const isWanted = (): boolean => port.sim.kernel.eventCount < untilEvent && port.nowUs() < untilUs;
   let lostBefore: readonly Finding[] | undefined;
   playSimulated(run.phases(), port, () => {
     if (lostBefore === undefined && run.hasFinding()) {
       if (!continues) return false;
       lostBefore = lostWritesNow(port, run.running());
     }
-    return port.sim.kernel.eventCount < untilEvent;
+    return isWanted();
   });
   run.end.findings.push(...(run.program?.conclude() ?? []));
   playSimulated(run.end.read(), port, () => true);
@@ -122,14 +125,14 @@ function runOn(port: SimulatedCluster, plan: Plan, options: RunOptions): RunOutc
     {...options, overrides},
     {
       lostBefore,
-      isWhole: eventCount < untilEvent,
+      isWhole: isWanted(),
       eventCount,
       marks: trace.marks(),
       digest: digestOf(digest, port.recorder),
     },
   );
   // The examination removes the data that `inspect` wants to see.
-  const mayExamine = options.inspect === undefined && eventCount < untilEvent;
+  const mayExamine = options.inspect === undefined && isWanted();
   const goesOn = (): boolean => run.members.findings.length === 0 && run.processes?.busy.hasFinding() !== true;
   const record = mayExamine ? examined(judged, run, (phases) => playSimulated(phases, port, goesOn)) : judged;
   if (options.inspect === undefined) for (const {disk} of world.machines) disk.discard();

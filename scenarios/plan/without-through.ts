@@ -10,3 +10,10 @@ export function withoutThrough(whole: Plan): Plan {
   const {through, ...plan} = whole;
   return through === undefined ? whole : {...plan, faults: plan.faults.filter((one) => !isAimedAtProgram(one))};
 }
+
+/** The same plan through the plain Go client. */
+export function withoutClientPackage(plan: Plan): Plan {
+  if (plan.through === undefined) return plan;
+  const {package: _, ...flags} = plan.through.flags ?? {};
+  return {...plan, through: {...plan.through, flags}};
+}

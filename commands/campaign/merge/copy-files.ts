@@ -31,13 +31,14 @@ export function copyFound(files: ShardFiles, found: Found, best: ReadonlySet<Gro
     return {...run, reproduce: files.moved(run.reproduce)};
   };
   const movedGroup = (whole: Group): Group => {
-    const {explanation, ...rest} = whole;
+    const {explanation, firstPage, ...rest} = whole;
+    const hasPage = firstPage !== undefined && files.copy(posix.dirname(firstPage.page));
     const isCopied = explanation !== undefined && best.has(whole) && files.copy(explanation.folder);
     const counts = rest.counts.map((one) => ({
       ...one,
       like: {...one.like, reproduce: files.moved(one.like.reproduce)},
     }));
-    const group = {...rest, counts, runs: rest.runs.map(movedRun)};
+    const group = {...rest, counts, runs: rest.runs.map(movedRun), ...(hasPage && {firstPage})};
     return isCopied ? {...group, explanation: movedExplanation(explanation, files.newPath)} : group;
   };
   const [causes, waiting] = [found.causes.map(movedGroup), found.waiting.map(movedGroup)];

@@ -30,6 +30,7 @@ const causes = FIELDS.map((fields, at): ReportedCause => {
     printedName,
     status: at < 3 ? 'new' : 'open',
     check: 'panic',
+    severity: 'availability',
     detail: `Message: ${'a long message of etcd '.repeat(7)}ends`,
     certainty: 'unknown',
     isExplained: true,

@@ -28,6 +28,15 @@ export function changedList({binary}: Story): HTMLElement | undefined {
     : h('section', {class: 'card'}, h('h2', {}, CHANGED_TITLE), frameList(changed));
 }
 
+/** The stack of a crash stands at its event, and that of a hang or a leak has none. */
+export function stackList({lead, events}: Story): HTMLElement | undefined {
+  const [innermost] = lead?.stack ?? [];
+  const isShown = events.some(({stack = []}) => stack.some(({name}) => name === innermost?.name));
+  return lead?.stack === undefined || isShown
+    ? undefined
+    : h('section', {class: 'card'}, h('h2', {}, 'Stack'), frameList(lead.stack));
+}
+
 export function logList({logs}: StoryLinks): HTMLElement | undefined {
   if (logs === undefined) return undefined;
   const parts = logs.map(({member, href, lines, lineCount}) =>

@@ -2,6 +2,7 @@
 
 import {listedName} from '../../../base/case-path.ts';
 import {bugLabel, counted, grouped, issueNumber} from '../../format.ts';
+import {requestText, whereText} from '../../story/lead-text.ts';
 import type {Cause, RunSize, Story} from '../../story/story.ts';
 import {isReduced} from '../../story/story.ts';
 import type {StoryLinks} from '../../story/story-page.ts';
@@ -12,10 +13,11 @@ import {emphasized, textNodes} from './text.ts';
 type Fact = readonly (Node | string)[];
 
 export function storyHeader(
-  {title, emphasis, why, cause, run, original, small, rate, binary}: Story,
+  {title, emphasis, why, cause, run, original, small, rate, binary, severity, component, lead = {}}: Story,
   links: StoryLinks,
 ): HTMLElement {
   const facts: Fact[] = [
+    ...(severity === undefined ? [] : [['severity ', strong(severity)]]),
     ['etcd ', strong((binary?.builds ?? run.releases).join(' → '))],
     causeFact(cause),
     [strong(listedName(run.scenario)), ` seed ${run.seed}`],
@@ -27,6 +29,8 @@ export function storyHeader(
     {},
     h('h1', {}, ...emphasized(title, emphasis)),
     h('p', {class: 'why'}, ...textNodes(why)),
+    component !== undefined &&
+      h('p', {class: 'lead'}, [`In ${whereText({...lead, component})}`, requestText(lead)].filter(Boolean).join('. ')),
     h(
       'div',
       {class: 'facts'},

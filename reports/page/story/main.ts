@@ -4,7 +4,7 @@ import {unpackStory} from '../../story/picture/packed-story.ts';
 import type {StoryPageData} from '../../story/story-page.ts';
 import {appElement, h, readData} from '../dom.ts';
 import {actionList} from './actions.ts';
-import {changedList, logList} from './binary.ts';
+import {changedList, logList, stackList} from './binary.ts';
 import {eventList} from './events.ts';
 import {guarantee, lastLines, programOutput, storyFooter, variantTable} from './explanation.ts';
 import {storyHeader} from './header.ts';
@@ -23,7 +23,7 @@ appElement().append(
     'main',
     {},
     picture.element,
-    h('div', {class: 'side'}, eventList(view), changedList(story), guarantee(story)),
+    h('div', {class: 'side'}, eventList(view), stackList(story), changedList(story), guarantee(story)),
     h(
       'div',
       {class: 'below'},

@@ -1,0 +1,51 @@
+// runs/causes/first-page.ts: gives a cause its page as soon as it is found, from its one failed run. The files lie next
+// to the record of that run, so they move with it.
+import {dirname, join} from 'node:path';
+import {must} from '../../base/assert.ts';
+import {writeText} from '../../base/host/files.ts';
+import {RECORD_FILE} from '../../base/run-files.ts';
+import {mainFinding} from '../../explain/cause/failure.ts';
+import {firstStory, observeUntil} from '../../explain/first-story.ts';
+import {withCommit} from '../../explain/repeat/code-commit.ts';
+import type {Blamed} from '../../history/findings/component.ts';
+import {encodeRunRecord} from '../../history/record-text.ts';
+import type {RunRecord} from '../../history/run-record.ts';
+import {binaryCommandsFor, repeatLine, replayLine} from '../../reports/reproduce.ts';
+import {renderStoryPage} from '../../reports/story/story-page.ts';
+import {eventLines} from '../../reports/story/story-text.ts';
+import {type FirstPage, pathInside} from './found.ts';
+import {printedNameOf} from './names.ts';
+
+export interface FirstPageOptions {
+  /** Of the cause. */
+  readonly name: string;
+  readonly out: string;
+  readonly program: string;
+  /** The path of the run's record. */
+  readonly path: string;
+  /** The run has other failures too, or has passed, so commands need a record in which this one counts. */
+  readonly needsOwnRecord: boolean;
+  /** As far as experiments have decided it. */
+  readonly blamed: Blamed;
+}
+
+/** `record`: with the failure of the cause as its main finding. Throws InputError. */
+export async function writeFirstPage(record: RunRecord, options: FirstPageOptions): Promise<FirstPage> {
+  const {name, out, program, path, needsOwnRecord, blamed} = options;
+  const finding = must(mainFinding(record), 'the run has failed');
+  const stem = join(dirname(path), printedNameOf(name));
+  const place = {program, record: needsOwnRecord ? `${stem}.json` : path};
+  const observed = observeUntil(record, finding, path);
+  const story = firstStory(record, {...finding, ...blamed}, observed, repeatLine(record, place));
+  if (needsOwnRecord) writeText(place.record, encodeRunRecord(withCommit(record)));
+  const replay = replayLine(place);
+  const places = [{label: 'record of the run', href: RECORD_FILE}];
+  const links = {replay, places, trace: `${replay} --trace`, ...binaryCommandsFor(record, place)};
+  writeText(`${stem}.html`, await renderStoryPage(story, links));
+  return {
+    page: pathInside(out, `${stem}.html`),
+    record: pathInside(out, place.record),
+    lead: story.lead,
+    events: eventLines(story),
+  };
+}
