@@ -8,10 +8,14 @@ import type {UserOutput} from '../base/host/user-output.ts';
 import {InputError} from '../base/input-error.ts';
 import {RECORD_FILE, RUN_PAGE_FILE, SMALL_FILE} from '../base/run-files.ts';
 import {engineOf, isRepeatable, overridesFor, virtualEngineOf} from '../history/engine.ts';
+import {componentOf, withBlame} from '../history/findings/component.ts';
 import {isRaceOfProgram} from '../history/findings/data-race.ts';
+import {isSeenThrough} from '../history/findings/independent.ts';
+import {severityOf} from '../history/findings/severity.ts';
 import {planFileOverride} from '../history/overrides.ts';
 import {encodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
+import type {ClientPackage} from '../history/through.ts';
 import {isCasePlan, isServedPlan} from '../library/journal/record.ts';
 import {linkExplanation, renderRunPage} from '../reports/bundle.ts';
 import {reproductionTitle} from '../reports/format.ts';
@@ -59,10 +63,12 @@ export interface ExplainedRun extends BinaryCommands {
   readonly page?: string | undefined;
 }
 
-/** What a campaign with a baseline knows already. */
+/** What a campaign knows already. */
 export interface Known extends Pick<ExplainLimits, 'reduced'> {
   /** The functions that differ from the baseline. */
   readonly changed?: readonly string[] | undefined;
+  /** The package of the Go client that the failure needs. */
+  readonly package?: ClientPackage | undefined;
 }
 
 /** Where an explanation is saved. The name of the folder can contain the cause. */
@@ -74,7 +80,7 @@ async function explainPlanRun(
   path: string,
   folderFor: FolderFor,
   {program, progress, warn}: UserOutput,
-  {reduced, changed}: Known,
+  {reduced, changed, package: inPackage}: Known,
 ): Promise<ExplainedRun | undefined> {
   const command = repeatLine(run.record, {program, record: path});
   try {
@@ -96,7 +102,11 @@ async function explainPlanRun(
     const {failure, small} = explained;
     const rate = withPlaces(explained.rate ?? (await rateOfBinary(small, path)), small);
     const parts = await withBinaryParts(withRate(explained.story, rate), {original: run.record, small, changed});
-    const {story} = parts;
+    const main = mainFinding(small);
+    // The explanation has tried the run without its client or proxy.
+    const blamed = main && isSeenThrough(main) ? {program: main.program, package: inPackage} : undefined;
+    const ranked = main && blamed && withBlame(main, blamed);
+    const story = {...parts.story, ...(ranked && {severity: severityOf(ranked), component: componentOf(ranked)})};
     try {
       const folder = claimFolder(folderFor(failure), run.record);
       const record = join(folder, SMALL_FILE);
@@ -106,7 +116,8 @@ async function explainPlanRun(
       const own = planFileOverride(record, small.plan);
       // The failure of a member needs no finding of the intermediary to be selected.
       const engine = failure.isOfMember === true ? virtualEngineOf(small) : run.engine;
-      writeText(record, encodeRunRecord(withCommit({...small, rate, overrides: [own, ...overridesFor(engine)]})));
+      const overrides = [own, ...overridesFor(engine)];
+      writeText(record, encodeRunRecord(withCommit({...small, rate, overrides, ...(blamed && {blamed})})));
       const places = [
         {label: reproductionTitle(story.small.isUnfinished).toLowerCase(), href: SMALL_FILE},
         {label: 'original run', href: RUN_PAGE_FILE},

@@ -14,7 +14,7 @@ import type {KeyValue, KvStep, Operation, StepResponse} from './operation.ts';
 import {programLogSchema} from './program-log.ts';
 import {placeCodeSchema, situationPartSchema} from './situation-schema.ts';
 import {type AlarmChange, alarmChangeSchema, type DatabaseRoom, databaseRoomSchema} from './space-log.ts';
-import {INTERMEDIARIES} from './through.ts';
+import {CLIENT_PACKAGES, INTERMEDIARIES} from './through.ts';
 import type {TimelineEvent} from './timeline.ts';
 import {stackSchema, timelineEventSchema} from './timeline-schema.ts';
 import {keyValueSchema as keyValue, type WatchLog, watchLogSchema} from './watch-log.ts';
@@ -275,6 +275,8 @@ export const runRecordSchema = z.strictObject({
   tokenTtlUs: optional(timeUs),
   /** Some calls went through this client or proxy of etcd, and are recorded as their callers saw them. */
   through: optional(z.enum(INTERMEDIARIES)),
+  /** Who is at fault for a failure through it, if experiments have decided that. Without `program`, a member is. */
+  blamed: optional(z.strictObject({program: z.string().optional(), package: z.enum(CLIENT_PACKAGES).optional()})),
   /** Clients with a lower number have reached the members directly. Absent: 5,000, with which listed requests begin. */
   firstCallerThrough: optional(z.int().min(0)),
   /** State changes of the members, and what each held from time to time; absent: not recorded. */

@@ -17,7 +17,7 @@ function linesOfCause(group: Group): string[] {
   const open = group.counts.map(({like}) => like).filter(({isAccepted}) => !isAccepted);
   const [first] = open;
   if (first === undefined) return [];
-  const title = group.explanation?.title ?? titleOf(blamedFinding(first), first.scenario);
+  const title = titleOf(blamedFinding(first), first.scenario, group.explanation?.title);
   // The name of a bug does not accept a run that has a second one.
   const names = [group.name, ...open.filter(({hasOther}) => hasOther === true).map(({findingName}) => findingName)];
   return names.map((name) => `${printedNameOf(name)}  # ${severityOfCause(group)}: ${printable(title)}`);
@@ -47,6 +47,8 @@ export async function linesForReport(folder: string, hash: boolean): Promise<str
   if (plant !== undefined)
     throw new InputError(`${folder}: this campaign has the deliberate defect ${plant}, which is never accepted`);
   const lines = hash ? await hashesIn(folder) : namesIn(found);
+  if (!hash && [...found.causes, ...found.waiting].some((group) => severityOfCause(group) === 'security'))
+    console.error('warning: these lines name a possible vulnerability. For a public repository, use --hash.');
   if (lines.length === 0) console.error(`${folder} has no failure that is not accepted already.`);
   return lines;
 }

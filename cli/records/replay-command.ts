@@ -12,8 +12,8 @@ import type {Played} from '../../explain/repeat/repeat-record.ts';
 import {playRecord} from '../../explain/repeat/repeat-record.ts';
 import {leadOf} from '../../explain/story/lead.ts';
 import {conclude} from '../../history/conclusion.ts';
-import {componentOf} from '../../history/findings/component.ts';
-import {isIndependentViolation} from '../../history/findings/independent.ts';
+import {componentOf, withBlame} from '../../history/findings/component.ts';
+import {isIndependentViolation, isSeenThrough} from '../../history/findings/independent.ts';
 import {severityOf} from '../../history/findings/severity.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
@@ -81,7 +81,7 @@ export async function replayCommand(path: string, given: ReplayArguments, {runsC
     printTraceLines(traced && repeated !== undefined ? playRecord(record, path, {traced}).trace : played.trace, select);
     print(record);
     // The observers have seen only the recorded run.
-    if (observers !== undefined && repeated === undefined) printLead(record, observers);
+    if (observers !== undefined && repeated === undefined) printLead(record, recorded.blamed, observers);
     const isSame = record.digest === recorded.digest;
     console.log(`digest ${record.digest}${isSame ? ', as recorded' : `, recorded was ${recorded.digest}`}`);
   }
@@ -136,13 +136,15 @@ function print({scenario, seed, verdict, findings, differences = [], releases}: 
 }
 
 /** What the entry of a campaign has about the main failure. */
-function printLead(record: RunRecord, {steps, transcript}: StoryObservers): void {
-  const finding = mainFinding(record);
-  if (finding === undefined || finding.check === 'program' || isTestPlan(record.plan)) return;
+function printLead(record: RunRecord, blamed: RunRecord['blamed'], {steps, transcript}: StoryObservers): void {
+  const main = mainFinding(record);
+  if (main === undefined || main.check === 'program' || isTestPlan(record.plan)) return;
+  const finding = withBlame(main, blamed);
+  const doubt = isSeenThrough(main) && blamed === undefined ? '; a member may be at fault, which `explain` tries' : '';
   const lead = leadOf({record, steps, finding}, transcript);
   const lines = [
     `${severityOf(finding)}: ${titleOf(finding, record.scenario)}`,
-    `  In ${whereText({...lead, component: componentOf(finding)})}`,
+    `  In ${whereText({...lead, component: componentOf(finding)})}${doubt}`,
     ...(lead.request === undefined ? [] : [`  ${requestText(lead)}`]),
     ...stackLines(lead).map((line) => `    ${line}`),
   ];

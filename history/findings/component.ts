@@ -19,3 +19,9 @@ export function componentOf(finding: Blamed): string {
   if (!isIntermediary(finding.program)) return 'server';
   return [finding.program, packageOf(finding) ?? []].flat().join('/');
 }
+
+/** `blamed`: see that field of a record. */
+export const withBlame = <One extends Blamed>(
+  finding: One,
+  blamed: Omit<Blamed, 'detail'> | undefined,
+): One & Blamed => (blamed === undefined ? finding : {...finding, program: blamed.program, package: blamed.package});

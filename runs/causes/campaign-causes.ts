@@ -9,7 +9,6 @@ import {EXPLAIN_SECONDS_MIN} from '../../explain/save-explanation.ts';
 import {selectionOf} from '../../history/counted-findings.ts';
 import {isSeenThrough} from '../../history/findings/independent.ts';
 import {signatureOf, symptomOf} from '../../history/findings/same-failure.ts';
-import {rankOfSeverity} from '../../history/findings/severity.ts';
 import {buildsIn} from '../../history/overrides.ts';
 import type {FailOn} from '../../reports/campaign/campaign-report.ts';
 import {isFailing} from '../../reports/campaign/failing.ts';
@@ -28,14 +27,16 @@ import {replayTasks} from '../state/replay-tasks.ts';
 import type {State} from '../state/state.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
 import type {Attribution} from './attribute.ts';
-import {blamedFinding, countedAs, namedFor, nameOfRun, nameWithoutIntermediary, severityOfCause} from './culprits.ts';
+import {blamedFinding, blameOf, countedAs, namedFor, nameOfRun, nameWithoutIntermediary} from './culprits.ts';
 import {isOpen} from './entries.ts';
 import {canContinue, type Explained, Explanations} from './explanations.ts';
 import type {Found, Group, KeptRun, Replay} from './found.ts';
 import {runCountOf} from './found.ts';
 import {
   countIn,
+  evidenceOf,
   findingNamesOf,
+  groupIn,
   isOfDifference,
   keepIn,
   keyOfFailure,
@@ -50,6 +51,7 @@ import {saveCauses} from './save-causes.ts';
 import {saveReplay} from './save-replay.ts';
 import {secondsToExplain, type Turns} from './search-first.ts';
 import type {CauseAnswer, CauseTask, ExplainTask, RunSource} from './tasks.ts';
+import {ExplanationOrder, partsForReplay} from './worst-first.ts';
 
 export interface CausesOptions extends Pick<PagesOptions, 'changes'> {
   readonly out: string;
@@ -73,10 +75,6 @@ export interface CausesOptions extends Pick<PagesOptions, 'changes'> {
 
 /** Runs with one finding that wait for their experiment. Further ones are counted, and get none. */
 const WAITING_MAX = 1_000;
-/** A night on a binary has a dozen minor causes. The state keeps explanations, so later nights get to the others. */
-const MINOR_EXPLANATIONS_MAX = 2;
-/** A replay or an explanation of a minor cause gets at most one of so many parts of the time that is left for such work. */
-const PARTS_FOR_MINOR = 4;
 
 export class CampaignCauses {
   /** Set if the work for causes was ended from outside. */
@@ -98,16 +96,17 @@ export class CampaignCauses {
   private readonly dueReplays: readonly string[];
   private readonly explanations: Explanations;
   private readonly sameBugs: SameBugs;
-  private minorExplanationCount = 0;
+  private readonly order: ExplanationOrder;
 
   constructor(options: CausesOptions) {
     this.options = options;
     this.explanations = new Explanations(options);
+    this.order = new ExplanationOrder(options.state.causes.map(({name}) => name));
     this.sameBugs = new SameBugs(options.state);
     const saved = (options.saved ?? []).flatMap((one) => one ?? []);
     // A continued campaign resumes the work that was ended; a merge cannot.
     if (options.local === undefined) this.endedBy = saved.find(({endedBy}) => endedBy)?.endedBy;
-    const groups = saved.flatMap(({causes}) => causes).sort((a, b) => rankOf(b) - rankOf(a));
+    const groups = saved.flatMap(({causes}) => causes).sort((a, b) => evidenceOf(b) - evidenceOf(a));
     for (const group of groups)
       if (!this.causes.has(group.name)) this.causes.set(group.name, {...group, counts: [], runs: []});
     for (const group of this.causes.values())
@@ -309,10 +308,8 @@ export class CampaignCauses {
       const source = run && this.sourceOf(run);
       if (run === undefined || source?.record === undefined) continue;
       this.described.add(group);
-      const {program: intermediary, package: inPackage} = blamedFinding(run);
-      const blamed = {program: intermediary, package: inPackage};
-      const files = {out, program, path: source.record, needsOwnRecord: run.isAmongOthers === true};
-      return [{kind: 'describe', run: source, name: group.name, blamed, ...files}, run];
+      const files = {out, program, path: source.record};
+      return [{kind: 'describe', run: source, name: group.name, ...files, ...blameOf(run)}, run];
     }
     return undefined;
   }
@@ -394,58 +391,40 @@ export class CampaignCauses {
   private nextReplay(secondsLeft: number, {replaySeconds = Number.POSITIVE_INFINITY}: Turns): ReplayTask | undefined {
     const task = replaySeconds > 0 ? this.toReplay.shift() : undefined;
     if (task === undefined || !Number.isFinite(replaySeconds)) return task;
-    const isMinor = task.severity === 'minor';
-    const rivals = [task, ...this.toReplay].filter((one) => !one.isResolved && (isMinor || one.severity !== 'minor'));
-    const partCount = Math.max(1, rivals.length) * (isMinor ? PARTS_FOR_MINOR : 1);
     // A replay that the time limit ends has no result at all.
-    return {...task, secondsMax: Math.min(replaySeconds / partCount, secondsLeft / 2)};
+    return {...task, secondsMax: Math.min(replaySeconds / partsForReplay(task, this.toReplay), secondsLeft / 2)};
   }
 
-  /**
-   * Minor causes come last. Of the others, those without an explanation come before those whose explanation was cut
-   * short, and then the worst first.
-   */
   private nextExplanation(
     isWanted: (group: Group) => boolean,
     secondsLeft: number,
     turns: Turns,
   ): [CauseTask, KeptRun] | undefined {
-    const {program, state, spec, local} = this.options;
+    const {program, spec, local} = this.options;
     const {baseline} = spec;
     // A merge may lack the binaries.
     if (baseline !== undefined && local === undefined) return undefined;
-    const isMinor = (group: Group): boolean => severityOfCause(group) === 'minor';
-    const placeOf = (group: Group): number => 2 * Number(isMinor(group)) + Number(group.explanation !== undefined);
-    const isListed = ({name}: Group): number => Number(state.causes.some((one) => one.name === name));
-    const orderOf = (a: Group, b: Group): number =>
-      placeOf(a) - placeOf(b) ||
-      rankOfSeverity(severityOfCause(a)) - rankOfSeverity(severityOfCause(b)) ||
-      isListed(a) - isListed(b);
     const waiting = [...this.causes.values()].filter(
       (group) => isWanted(group) && this.awaitsExplanation(group, turns),
     );
-    for (const group of waiting.sort(orderOf)) {
-      // What a change has broken is urgent, however little harm it does.
-      const isRationed = isMinor(group) && baseline === undefined && Number.isFinite(secondsLeft);
-      if (isRationed && (turns.expectsCauses === true || this.minorExplanationCount >= MINOR_EXPLANATIONS_MAX)) break;
+    const isRationed = baseline === undefined && Number.isFinite(secondsLeft);
+    for (const {group, rivalCount, begin} of this.order.turnsOf(waiting, turns, isRationed)) {
       const decided = this.comparisons.decidedBy(group);
       const runs = group.runs.filter((one) => this.sourceOf(one) !== undefined);
       const run = decided?.run ?? this.failedReplayIn(group) ?? runs[0];
       const source = run && this.sourceOf(run);
       if (run === undefined || source === undefined) continue;
-      const rivals = waiting.filter((one) => placeOf(one) === placeOf(group));
-      const rivalCount = isRationed ? PARTS_FOR_MINOR : rivals.length;
       const secondsMax = secondsToExplain(turns, {secondsLeft, eventCount: run.eventCount, rivalCount});
       if (secondsMax === 0) continue;
       this.tried.add(group);
-      if (isRationed) this.minorExplanationCount++;
+      begin();
       const names = {
         name: group.name,
         findingName: run.findingName,
         memberName: nameWithoutIntermediary(run),
         keepsName: baseline !== undefined,
       };
-      const known = {reduced: decided?.reduced, changed: baseline?.changed};
+      const known = {reduced: decided?.reduced, changed: baseline?.changed, package: blamedFinding(run).package};
       const out = this.explanations.outFor(group);
       return [{kind: 'explain', run: source, out, program, secondsMax, ...names, ...known}, run];
     }
@@ -516,16 +495,3 @@ export class CampaignCauses {
     this.place({...replay.failed, isAccepted}, {isQuiet});
   }
 }
-
-function groupIn(groups: Map<string, Group>, name: string): Group {
-  const group = groups.get(name) ?? {name, counts: [], runs: []};
-  groups.set(name, group);
-  return group;
-}
-
-/** Of the shards that have found one cause, the one with the most evidence. */
-const rankOf = ({explanation, diagnosis, small}: Group): number =>
-  (explanation === undefined ? 0 : 8) +
-  (diagnosis === undefined || diagnosis.isUndecided === true ? 0 : 4) +
-  (diagnosis?.certainty === 'proven' ? 2 : 0) +
-  (small === undefined ? 0 : 1);

@@ -6,14 +6,17 @@ import type {Blamed} from '../../history/findings/component.ts';
 import {isIndependent, isSeenThrough} from '../../history/findings/independent.ts';
 import type {Identity} from '../../history/findings/same-failure.ts';
 import {type Severity, severityOf, worstOf} from '../../history/findings/severity.ts';
+import type {RunRecord} from '../../history/run-record.ts';
 import type {Group, KeptRun} from './found.ts';
 import {isNameOfCure, nameOfCure, nameOfFinding, packageInName, withoutPackage, withPackage} from './names.ts';
 
 type Named = Pick<KeptRun, 'finding' | 'findingName' | 'scenario'>;
 
 /** The name that its finding has in a run without an intermediary. */
-export const nameWithoutIntermediary = ({finding, findingName, scenario}: Named): string =>
-  isSeenThrough(finding) ? nameOfFinding({...finding, program: undefined}, scenario) : findingName;
+export function nameWithoutIntermediary(run: Named): string {
+  const blamed = blamedFinding(run);
+  return isSeenThrough(blamed) ? nameOfFinding({...blamed, program: undefined}, run.scenario) : run.findingName;
+}
 
 /** The name of the cause that the experiments have given this run. */
 export function nameOfRun(run: Named, diagnosis: Diagnosis): string {
@@ -33,6 +36,13 @@ export function blamedFinding({finding, findingName}: Named): Identity & Blamed 
   if (!isSeenThrough(finding)) return finding;
   const namesProgram = withoutPackage(findingName).includes(`-${finding.program}`);
   return namesProgram ? {...finding, package: packageInName(findingName)} : {...finding, program: undefined};
+}
+
+/** What a record must say in addition, so that commands that take it are about this failure and blame the same part. */
+export function blameOf(run: KeptRun): {readonly blamed: RunRecord['blamed']; readonly needsOwnRecord: boolean} {
+  const {program, package: inPackage} = blamedFinding(run);
+  const blamed = isSeenThrough(run.finding) ? {program, package: inPackage} : undefined;
+  return {blamed, needsOwnRecord: blamed !== undefined || run.isAmongOthers === true};
 }
 
 /** Other violations of the same failure can be worse than its main finding. They are known only for failures of members. */

@@ -1,5 +1,6 @@
 // runs/causes/first-page.ts: gives a cause its page as soon as it is found, from its one failed run. The files lie next
 // to the record of that run, so they move with it.
+
 import {dirname, join} from 'node:path';
 import {must} from '../../base/assert.ts';
 import {writeText} from '../../base/host/files.ts';
@@ -7,7 +8,7 @@ import {RECORD_FILE} from '../../base/run-files.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
 import {firstStory, observeUntil} from '../../explain/first-story.ts';
 import {withCommit} from '../../explain/repeat/code-commit.ts';
-import type {Blamed} from '../../history/findings/component.ts';
+import {withBlame} from '../../history/findings/component.ts';
 import {encodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {binaryCommandsFor, repeatLine, replayLine} from '../../reports/reproduce.ts';
@@ -23,10 +24,9 @@ export interface FirstPageOptions {
   readonly program: string;
   /** The path of the run's record. */
   readonly path: string;
-  /** The run has other failures too, or has passed, so commands need a record in which this one counts. */
+  /** Commands need a record in which this failure is the main one, and which has `blamed`. */
   readonly needsOwnRecord: boolean;
-  /** As far as experiments have decided it. */
-  readonly blamed: Blamed;
+  readonly blamed: RunRecord['blamed'];
 }
 
 /** `record`: with the failure of the cause as its main finding. Throws InputError. */
@@ -36,8 +36,8 @@ export async function writeFirstPage(record: RunRecord, options: FirstPageOption
   const stem = join(dirname(path), printedNameOf(name));
   const place = {program, record: needsOwnRecord ? `${stem}.json` : path};
   const observed = observeUntil(record, finding, path);
-  const story = firstStory(record, {...finding, ...blamed}, observed, repeatLine(record, place));
-  if (needsOwnRecord) writeText(place.record, encodeRunRecord(withCommit(record)));
+  const story = firstStory(record, withBlame(finding, blamed), observed, repeatLine(record, place));
+  if (needsOwnRecord) writeText(place.record, encodeRunRecord(withCommit({...record, ...(blamed && {blamed})})));
   const replay = replayLine(place);
   const places = [{label: 'record of the run', href: RECORD_FILE}];
   const links = {replay, places, trace: `${replay} --trace`, ...binaryCommandsFor(record, place)};

@@ -68,3 +68,16 @@ export function removeFrom(group: Group, run: KeptRun): void {
   countIn(group, {like: run, count: -1});
   group.runs = group.runs.filter((one) => one !== run);
 }
+
+export function groupIn(groups: Map<string, Group>, name: string): Group {
+  const group = groups.get(name) ?? {name, counts: [], runs: []};
+  groups.set(name, group);
+  return group;
+}
+
+/** Of the shards that have found one cause, the one with the most evidence. */
+export const evidenceOf = ({explanation, diagnosis, small}: Group): number =>
+  (explanation === undefined ? 0 : 8) +
+  (diagnosis === undefined || diagnosis.isUndecided === true ? 0 : 4) +
+  (diagnosis?.certainty === 'proven' ? 2 : 0) +
+  (small === undefined ? 0 : 1);
