@@ -58,6 +58,8 @@ export default defineConfig({
       XDG_STATE_HOME: fileURLToPath(new URL('node_modules/.cache/etcdsim-state', import.meta.url)),
       ETCDSIM_PROGRESS: '0',
       ETCDSIM_CORES: '1',
+      // A campaign in a public job withholds what some tests look for.
+      ETCDSIM_REPOSITORY: 'private',
       ETCDSIM_MIRROR: 'http://127.0.0.1:1',
       no_proxy: [process.env['no_proxy'] ?? process.env['NO_PROXY'], '127.0.0.1'].filter(Boolean).join(','),
     },

@@ -22,6 +22,7 @@ import {minorsBetween} from '../server-core/release/released.ts';
 import type {ExperimentsTask, Side, Subject} from './baseline/experiments/task.ts';
 import type {BaselineChoice} from './baseline/runs/same-seed.ts';
 import type {Job, RunJob} from './jobs/job.ts';
+import {secretOf} from './secrecy/withhold.ts';
 import type {CampaignSpec, RunKey} from './spec.ts';
 import {changeIn, isOwnBaseline, isPart, partIndexOf, SEARCH} from './spec.ts';
 
@@ -100,7 +101,7 @@ function experimentsOf(spec: CampaignSpec, run: RunKey, local: LocalFiles): Expe
 
 export function jobOf(spec: CampaignSpec, run: RunKey, local: LocalFiles): Job {
   const job = runJobOf(spec, run, local);
-  if (!isPart(spec, run.scenario)) return job;
+  if (!isPart(spec, run.scenario)) return {...job, seed: secretOf(spec)?.seedOf(run.scenario, run.seed) ?? run.seed};
   const {scenario, seed, plant, overrides, isOneOfMany} = job;
   return {scenario, seed, plant, overrides, isOneOfMany, experiments: experimentsOf(spec, run, local)};
 }

@@ -36,6 +36,8 @@ export const SPEC_SCHEMA = z.object({
   /** Settings for the scenarios; cases have their own. */
   overrides: z.array(z.object({path: z.string(), value: z.unknown()})),
   plant: z.string().optional(),
+  /** Present in a public job of CI; see runs/secrecy/. `secret`: the fingerprint of the secret, if the job has one. */
+  secrecy: z.object({secret: z.string().optional()}).optional(),
   /** The build before the change. */
   baseline: z
     .object({

@@ -11,11 +11,13 @@ test('each check that can find a violation names a guarantee of etcd', () => {
   expect(checks.size).toBeGreaterThan(40);
   // A record without findings names no guarantee, and neither does the user's program or a difference from the model.
   // Experiments compare a build with its baseline or with itself. It is Go that forbids a data race.
+  // The guarantee would tell what a withheld failure is.
   const ofExperiments = ['baseline-outcomes', 'sequential-outcomes'];
   expect([...checks].filter((check) => !(check in ETCD_CHECKS))).toEqual([
     'program',
     'data-race',
     'verdict',
+    'withheld',
     'model',
     ...ofExperiments,
   ]);

@@ -3,7 +3,7 @@ import {existsSync, mkdirSync, renameSync, rmSync, writeFileSync} from 'node:fs'
 import {dirname} from 'node:path';
 
 /** Writes the file under a temporary name, then renames it. If that fails, no temporary file remains. */
-export function writeWhole(path: string, text: string): void {
+export function writeWhole(path: string, text: string | Uint8Array): void {
   makeFolder(dirname(path));
   // Two processes can write the same file at once.
   const part = `${path}.${process.pid}.part`;

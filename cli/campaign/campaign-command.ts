@@ -18,6 +18,7 @@ import {printReport} from '../../runs/output/write-reports.ts';
 import {readAccepted} from '../../runs/results/accepted-failures.ts';
 import {CampaignResults, type ResultsOptions} from '../../runs/results/campaign-results.ts';
 import {jobsWithFolders, jobWithPlan} from '../../runs/schedule/campaign-jobs.ts';
+import {publicView} from '../../runs/secrecy/withhold.ts';
 import type {CampaignSpec, RunKey} from '../../runs/spec.ts';
 import {changeKeyOf, isPart, lastBuildOf} from '../../runs/spec.ts';
 import {readLastBuild, writeLastBuild} from '../../runs/state/last-build.ts';
@@ -73,7 +74,8 @@ export async function campaignCommand(
   const threadCount = parseJobs(given.jobs, given.etcd.length === 0 ? undefined : 1);
   const wanted = await wantedCampaign(names, given);
   const failOn = failOnOf(given, wanted.specFor(undefined));
-  const earlier = {state: readState(given.state), accepted: readAccepted(given.accept, accepted), ...failOn};
+  const state = publicView(readState(given.state), wanted.specFor(undefined));
+  const earlier = {state, accepted: readAccepted(given.accept, accepted), ...failOn};
   const stored = readStoredPlans(given.state);
   // Shards only read it.
   if (wanted.specFor(undefined).shard.count === 1) requireFolder(given.state, '--state');
@@ -156,7 +158,7 @@ async function runIn(
   const reproduce = (run: RunKey, isVaried = false): string => {
     const job = jobOf(run);
     // The command names only the file.
-    return reproduceLine(run, isVaried ? jobWithPlan(job, {}, out, run) : job);
+    return reproduceLine({...run, seed: job.seed}, isVaried ? jobWithPlan(job, {}, out, run) : job);
   };
   const program = programName();
   const command = [program, ...process.argv.slice(2).map((word) => shellWord(word))].join(' ');

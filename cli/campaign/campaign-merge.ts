@@ -18,6 +18,7 @@ import {writeManifest} from '../../runs/output/manifest.ts';
 import {printReport, writeReports} from '../../runs/output/write-reports.ts';
 import {readAccepted} from '../../runs/results/accepted-failures.ts';
 import type {CampaignResults} from '../../runs/results/campaign-results.ts';
+import {publicView, secretOf} from '../../runs/secrecy/withhold.ts';
 import {readState} from '../../runs/state/state.ts';
 import {Stopper} from '../../runs/stopper.ts';
 import {exitCodeOfOutcome} from '../exit-code.ts';
@@ -47,8 +48,11 @@ export async function campaignMergeCommand(folders: readonly string[], given: Me
   const minRuns =
     given.minRuns === undefined ? undefined : parseCount(given.minRuns, '--min-runs', 1, Number.MAX_SAFE_INTEGER);
   const accepted = readAccepted(given.accept);
-  const state = readState(given.state);
+  const stored = readState(given.state);
   const shards = findShards(folders, out);
+  const state = publicView(stored, shards.spec);
+  // Its experiments need the seeds.
+  secretOf(shards.spec);
   const failOn = failOnOf(given, shards.spec);
   const file = mergedFile(shards, {minRuns, requireAll: given.requireAll});
   requireFolder(given.state, '--state');

@@ -11,6 +11,7 @@ import {type Build, binaryOverride, NO_EXEMPTIONS_OVERRIDE, type PlanOverride} f
 import {counted} from '../../reports/format.ts';
 import {planOrRecord, readPlan} from '../../runs/jobs/plan-file.ts';
 import {checkedBinary, type LocalFiles} from '../../runs/local-files.ts';
+import {secrecyOf} from '../../runs/secrecy/withhold.ts';
 import {withShippedCases} from '../../runs/shipped-cases.ts';
 import {type CampaignSpec, firstSeedOf, isOwnBaseline} from '../../runs/spec.ts';
 import {buildsAt, useBinaries} from '../options/binary-option.ts';
@@ -87,6 +88,7 @@ export async function wantedCampaign(
   if (given.plant !== undefined) findPlant(given.plant);
   if (given.plant !== undefined && given.etcd.length > 0)
     throw new InputError('--plant and --real-time cannot be combined: plants are defects of simulated members');
+  const secrecy = await secrecyOf(env, given.plant);
   const diff = await givenDiff(given);
   const binaries = await Promise.all(given.etcd.map(parseBinary).map(checkedBinary));
   const {before, chosen, driversMs} = await buildsOf(typed, given);
@@ -121,6 +123,7 @@ export async function wantedCampaign(
     binaries: binaries.map(({release, hash}) => ({release, hash})),
     overrides,
     ...(given.plant === undefined ? {} : {plant: given.plant}),
+    ...(secrecy && {secrecy}),
     ...(baseline === undefined ? {} : {baseline: baseline.inSpec}),
   };
   return {

@@ -4,7 +4,7 @@
 import {join} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
-import {rankOfSeverity} from '../../history/findings/severity.ts';
+import {rankOfSeverity} from '../../history/findings/severities.ts';
 import {blamedFinding, severityOfCause} from '../../runs/causes/culprits.ts';
 import {type Found, type Group, readFound} from '../../runs/causes/found.ts';
 import {printedNameOf} from '../../runs/causes/names.ts';

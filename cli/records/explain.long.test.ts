@@ -58,6 +58,7 @@ test('failed runs of a case are grouped by their known bug', async () => {
   expect(JSON.parse(stdout).causes).toEqual([
     {
       name: expect.stringMatching(/^known bug CVE-2026-33343: /),
+      severity: 'security',
       title: expect.any(String),
       page: 'cases/causes/CVE-2026-33343/index.html',
       isUnproven: false,

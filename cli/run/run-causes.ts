@@ -5,7 +5,7 @@ import {must} from '../../base/assert.ts';
 import {listedName} from '../../base/case-path.ts';
 import type {Diagnosis} from '../../explain/cause/failure.ts';
 import {isIndependent} from '../../history/findings/independent.ts';
-import {rankOfSeverity, type Severity} from '../../history/findings/severity.ts';
+import {rankOfSeverity, type Severity} from '../../history/findings/severities.ts';
 import {oldSignatureOf} from '../../history/legacy/findings.ts';
 import type {CampaignReport, ReportedRun} from '../../reports/campaign/campaign-report.ts';
 import {counted} from '../../reports/format.ts';

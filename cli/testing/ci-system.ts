@@ -15,6 +15,7 @@ interface GithubStep {
   readonly uses?: string;
   readonly if?: string;
   readonly with?: Variables;
+  readonly env?: Variables;
 }
 
 interface GitlabJob {
@@ -105,7 +106,7 @@ export class CiSystem {
   async github(
     file: string,
     name: string,
-    {id = 1, attempt = 1, shard = 0, build = 'binary'} = {},
+    {id = 1, attempt = 1, shard = 0, build = 'binary', secret = ''} = {},
   ): Promise<JobResult> {
     const workflow = this.read(file);
     const context: Readonly<Record<string, unknown>> = {
@@ -113,6 +114,7 @@ export class CiSystem {
       'github.run_attempt': attempt,
       'matrix.shard': shard,
       'matrix.build': build,
+      'secrets.ETCDSIM_SECRET': secret,
       'strategy.job-total': workflow.jobs[name].strategy?.matrix.shard?.length,
     };
     const text = JSON.stringify({...workflow.jobs[name], if: undefined});
@@ -127,7 +129,7 @@ export class CiSystem {
       if (step.run === undefined) this.act(step, result.folder);
       else {
         this.options.onStep?.(file, step.run);
-        await this.run(['sh', '-ec', step.run], {...workflow.env, ...job.env, ...own, ...event}, result);
+        await this.run(['sh', '-ec', step.run], {...workflow.env, ...job.env, ...step.env, ...own, ...event}, result);
       }
     }
     return result;

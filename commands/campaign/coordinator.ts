@@ -116,11 +116,12 @@ export class Coordinator {
   /** Returns the last report, which is in the folder. If it throws, the same command continues the campaign. */
   async run(): Promise<CampaignReport> {
     const {out, file, results, reproduce, warn, log, seconds, isContinued} = this.options;
-    const nights = nightsBefore(results.options.state, file.spec.id);
+    const {state, accepted} = results.options;
+    const nights = nightsBefore(state, file.spec.id);
     const {limitSeconds} = this;
     const time = Number.isFinite(limitSeconds) ? {limitSeconds, usedSeconds: seconds} : undefined;
     const onLine = (line: ResultLine): void => this.add(line);
-    const folder = await FolderQueue.open(out, file.spec, {reproduce, warn, nights, time, onLine});
+    const folder = await FolderQueue.open(out, file.spec, {reproduce, warn, nights, time, onLine, accepted});
     this.folder = folder;
     // A full disk can have lost the line of a failed run, and the same seed need not fail again on real members.
     for (const line of (results.options.saved ?? []).flatMap(failedLinesIn)) folder.add({line});
@@ -139,7 +140,7 @@ export class Coordinator {
       this.failure ??= {error};
     }
     isAtWork = false;
-    await Promise.all([watching, this.threads.close()]);
+    await Promise.all([watching, this.threads.close(), folder.store.encrypted]);
     if (this.failure !== undefined) ended = 'interrupted';
     this.file = {...this.file, ...this.timesAt(seconds()), ended};
     const report = results.report(this.file);

@@ -63,6 +63,14 @@ const CHECKS = {
     independent: 'violation',
     selectedAs: 'race',
   } satisfies Check,
+  // In a public job of CI, it stands for a finding whose severity is `security`.
+  withheld: {
+    ...NO_GUARANTEE,
+    title: 'A possible *vulnerability* was found',
+    guarantee: 'only accepted callers are served, and only within their permissions',
+    source: "etcd's THREAT_MODEL.md",
+    isBroad: true,
+  } satisfies Check,
   // These say why a run has no verdict about etcd, or repeat the verdict of another program.
   simulator: NO_GUARANTEE,
   determinism: NO_GUARANTEE,

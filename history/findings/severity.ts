@@ -9,11 +9,7 @@ import {type Blamed, componentOf} from './component.ts';
 import type {Finding} from './finding.ts';
 import {isWarning} from './independent.ts';
 import type {RuleName} from './rules.ts';
-
-/** The worst first. */
-export const SEVERITIES = ['security', 'data', 'availability', 'minor'] as const;
-
-export type Severity = (typeof SEVERITIES)[number];
+import {SEVERITIES, type Severity} from './severities.ts';
 
 export type Ranked = Blamed & Pick<Finding, 'check' | 'rule' | 'message' | 'error' | 'expectation' | 'reason'>;
 
@@ -36,8 +32,9 @@ interface Row {
 
 const TABLE: Readonly<Record<Severity, Row>> = {
   security: {
-    checks: [],
+    checks: ['withheld'],
     rules: [
+      'withheld',
       'refused-caller-answered',
       'certificate-login-accepted',
       'api-on-metrics-listener',
@@ -112,8 +109,7 @@ export function severityOf(finding: Ranked): Severity {
   return ofRule ?? severityOfCheck(finding.check);
 }
 
-/** Of no severities, it is the mildest. */
-export const worstOf = (all: readonly (Severity | undefined)[]): Severity =>
-  SEVERITIES.find((one) => all.includes(one)) ?? 'minor';
-
-export const rankOfSeverity = (severity: Severity): number => SEVERITIES.indexOf(severity);
+/** Does the name of a cause tell a vulnerability? It is that of an advisory, or begins with its rule. */
+export const isNameOfVulnerability = (name: string): boolean =>
+  /(?:^|\+)(?:CVE|GHSA)-/.test(name) ||
+  TABLE.security.rules.some((rule) => rule !== 'withheld' && name.startsWith(rule));

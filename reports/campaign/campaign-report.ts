@@ -2,7 +2,7 @@
 // alone (reports/campaign/), so they say the same. Plain data; all texts are plain, and paths are relative to the output folder, with `/`.
 
 import type {RaceAccess} from '../../history/findings/race-report.ts';
-import type {Severity} from '../../history/findings/severity.ts';
+import type {Severity} from '../../history/findings/severities.ts';
 import type {CostSummary} from '../baseline/cost-summary.ts';
 import type {DifferentialSummary} from '../baseline/differential-summary.ts';
 import type {Lead} from '../story/story.ts';
@@ -68,6 +68,8 @@ export interface ReportedCause extends Named, Lead {
   readonly severity: Severity;
   /** `server`, `grpc-proxy`, `gateway`, `clientv3`, or a package such as `clientv3/leasing`. */
   readonly component?: string | undefined;
+  /** A public job says no more about this cause. `record`: the encrypted record of a run, if the job has a secret. */
+  readonly withheld?: {readonly record?: string | undefined} | undefined;
   /** Their runs are counted in `scenarios`. */
   readonly symptoms?: readonly ReportedSymptom[] | undefined;
   /** Until it is explained: the events of one failed run, as a terminal prints them. */

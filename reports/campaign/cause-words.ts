@@ -20,6 +20,7 @@ const RELEASES_SHOWN = 3;
 export function labelText(cause: ReportedCause): string {
   const {knownBug, bugOnModel, defect, fixedIn, certainty} = cause;
   const isProven = certainty === 'proven';
+  if (cause.withheld !== undefined) return withheldText(cause.withheld.record);
   if (knownBug !== undefined) return bugText(knownBug, isProven);
   if (bugOnModel !== undefined) return bugText(bugOnModel, false);
   if (defect !== undefined) return `Deliberate defect: ${defect}`;
@@ -27,6 +28,11 @@ export function labelText(cause: ReportedCause): string {
   if (cause.isDifference === true) return 'No violation was found';
   return cause.isExplained || cause.isReal === true ? 'Root cause: unknown' : 'Not yet explained';
 }
+
+const withheldText = (record: string | undefined): string =>
+  record === undefined
+    ? 'Withheld, because this job is public. To keep it encrypted, set ETCDSIM_SECRET'
+    : `Withheld, because this job is public. Decrypt ${record} with age`;
 
 function bugText({ids, title, fixedIn}: NonNullable<ReportedCause['knownBug']>, isProven: boolean): string {
   const labels = [...new Set(ids.flatMap((id) => bugLabel(id) ?? []))];
@@ -148,7 +154,7 @@ export const foldedText = (cause: ReportedCause): string =>
   );
 
 /** 'Severity: data. In server, handled by … Request: …' */
-export const leadText = (cause: ReportedCause): string =>
+const leadText = (cause: ReportedCause): string =>
   sentences(`Severity: ${cause.severity}`, cause.component && `In ${whereText(cause)}`, requestText(cause));
 
 /** All that is known about a cause, for outputs that cannot fold. */

@@ -99,6 +99,17 @@ inChromium((browser) => {
     expect(await texts('tbody th')).toHaveLength(27);
   });
 
+  test('the causes can be filtered by severity and by text', async () => {
+    const causes = TEN_CAUSES.causes.map((one, at) => ({...one, severity: at < 3 ? 'data' : 'minor'}));
+    await show({...TEN_CAUSES, causes}, 1280);
+    const shown = browser.page.locator('.cause:visible');
+    expect(await shown.count()).toBe(10);
+    await browser.page.getByLabel('minor (7)').uncheck();
+    expect(await shown.count()).toBe(3);
+    await browser.page.getByLabel('Filter by text').fill('snapshot FILE');
+    expect(await shown.locator('h3').allTextContents()).toEqual([causes[1].title]);
+  });
+
   test("users' text stays text, however long it is, and links stay in the folder", async () => {
     for (const text of [MARKUP, 'javascript:alert(1)', `//host.test/${'x'.repeat(300)}`]) {
       await show(reportWith(text), 390);

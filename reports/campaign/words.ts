@@ -2,7 +2,7 @@
 
 import {isCasePath, listedName} from '../../base/case-path.ts';
 import {groupBy} from '../../base/group-by.ts';
-import {rankOfSeverity} from '../../history/findings/severity.ts';
+import {rankOfSeverity} from '../../history/findings/severities.ts';
 import {nameOfBuild} from '../../history/overrides.ts';
 import {COST} from '../baseline/cost-summary.ts';
 import {costText, costWarningText} from '../baseline/cost-words.ts';

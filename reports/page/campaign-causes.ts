@@ -52,7 +52,8 @@ function causeRow(cause: ReportedCause, report: CampaignReport): HTMLElement {
     h(
       'div',
       {class: 'what'},
-      h('h3', {}, h('span', {class: `severity ${severity}`}, severity), ' ', link(page, title)),
+      h('span', {class: `severity ${severity}`}, severity),
+      h('h3', {}, link(page, title)),
       note(dotted(whereText(cause), labelText(cause), buildsText(cause, report))),
     ),
     h('div', {class: 'count'}, h('b', {}, rateText(cause, report)), where !== undefined && note(`in ${where}`)),

@@ -1,5 +1,5 @@
 // reports/page/campaign-filter.ts: shows only the causes of some severities, or those that contain a text.
-import {SEVERITIES} from '../../history/findings/severity.ts';
+import {SEVERITIES} from '../../history/findings/severities.ts';
 import type {ReportedCause} from '../campaign/campaign-report.ts';
 import {counted} from '../format.ts';
 import {h} from './dom.ts';

@@ -1,10 +1,10 @@
 // reports/story/lead-text.ts: where to begin to look, in the same words for a campaign, a page and `replay`.
 import type {Lead, StoryFrame} from './story.ts';
 
-export const frameText = ({name, file, line}: StoryFrame): string => `${name} (${file}:${line})`;
+const frameText = ({name, file, line}: StoryFrame): string => `${name} (${file}:${line})`;
 
 /** 'at mvcc.(*store).restore (mvcc/kvstore.go:412)'. Empty: the run shows no place. */
-export function placeText({stack = [], handler}: Lead): string {
+function placeText({stack = [], handler}: Lead): string {
   const [innermost] = stack;
   if (innermost !== undefined) return `at ${frameText(innermost)}`;
   return handler === undefined ? '' : `handled by ${frameText(handler)}`;

@@ -1,6 +1,6 @@
 // reports/story/story.ts: a failure, named, reduced and explained, as one document. The terminal, the page, JUnit and the summary of a campaign print
 // it; none of them adds anything. Plain data: it is saved as JSON, and it is the data of the page.
-import type {Severity} from '../../history/findings/severity.ts';
+import type {Severity} from '../../history/findings/severities.ts';
 import type {MemberRole} from '../../history/timeline.ts';
 
 /** A sentence in parts, so that keys and values of users can never be taken for markup. */

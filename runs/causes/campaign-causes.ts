@@ -4,15 +4,13 @@
 import {existsSync} from 'node:fs';
 import {join} from 'node:path';
 import {isCasePath} from '../../base/case-path.ts';
-import type {Cure} from '../../explain/cause/failure.ts';
 import {EXPLAIN_SECONDS_MIN} from '../../explain/save-explanation.ts';
 import {selectionOf} from '../../history/counted-findings.ts';
 import {isSeenThrough} from '../../history/findings/independent.ts';
-import {signatureOf, symptomOf} from '../../history/findings/same-failure.ts';
+import {signatureOf} from '../../history/findings/same-failure.ts';
 import {buildsIn} from '../../history/overrides.ts';
 import type {FailOn} from '../../reports/campaign/campaign-report.ts';
 import {isFailing} from '../../reports/campaign/failing.ts';
-import {isFixable} from '../../server-core/release/released.ts';
 import {notCompared} from '../baseline/runs/compare-failure.ts';
 import {Comparisons, decisive, isCompared} from '../comparison/comparisons.ts';
 import {type PagesOptions, PagesToShow} from '../comparison/pages-to-show.ts';
@@ -21,6 +19,7 @@ import type {LocalFiles} from '../local-files.ts';
 import {baselineOf, jobOf, subjectOf} from '../local-files.ts';
 import type {ResultLine} from '../output/result-line.ts';
 import type {AcceptedFailures} from '../results/accepted-failures.ts';
+import {isWithheld} from '../secrecy/withhold.ts';
 import type {CampaignSpec, RunKey} from '../spec.ts';
 import type {Replayed, ReplayTask} from '../state/replay.ts';
 import {replayTasks} from '../state/replay-tasks.ts';
@@ -42,10 +41,10 @@ import {
   keyOfFailure,
   onlyDiffers,
   removeFrom,
-  symptomsOf,
 } from './groups.ts';
 import {keptRunsOf} from './kept-runs.ts';
-import {fixesOf, shortNameOf} from './names.ts';
+import {laterChangesFor} from './later-changes.ts';
+import {shortNameOf} from './names.ts';
 import {SameBugs} from './same-bugs.ts';
 import {saveCauses} from './save-causes.ts';
 import {saveReplay} from './save-replay.ts';
@@ -120,7 +119,7 @@ export class CampaignCauses {
     for (const replay of saved.flatMap(({replays}) => replays))
       if (!this.replays.has(replay.name)) this.addReplay(replay, {isQuiet: true});
     this.pages = new PagesToShow(options, {
-      isWanted: (group) => this.hasUnacceptedRun(group),
+      isWanted: (group) => this.hasUnacceptedRun(group) && !group.counts.some(({like}) => isWithheld(like.finding)),
       decidedBy: (group) => this.comparisons.decidedBy(group)?.run,
       sourceOf: (run) => this.sourceOf(run),
     });
@@ -251,7 +250,8 @@ export class CampaignCauses {
   private place(run: KeptRun, {isQuiet = false} = {}): void {
     const {binaries, baseline} = this.options.spec;
     const isOnlyCompared = baseline !== undefined && (!isSeenThrough(run.finding) || run.twinVerdict === 'old');
-    const isNamed = run.isAccepted || binaries.length > 0 || isOnlyCompared || onlyDiffers(run);
+    const isNamed =
+      run.isAccepted || isWithheld(run.finding) || binaries.length > 0 || isOnlyCompared || onlyDiffers(run);
     const decision = this.decided.get(keyOfFailure(run));
     if (decision !== undefined) this.join(decision[0], {...run, hasOther: decision[1]}, {isQuiet: true});
     else if (isNamed) this.join(run.findingName, run, {isQuiet});
@@ -294,7 +294,14 @@ export class CampaignCauses {
     const about = spec.baseline === undefined ? undefined : signatureOf(run.finding);
     const again = job && {...job, baseline: undefined};
     const only = selectionOf(run.finding);
-    return {scenario: run.scenario, record: run.record && join(out, run.record), job: again, only, about};
+    return {
+      scenario: run.scenario,
+      record: run.record && join(out, run.record),
+      job: again,
+      only,
+      about,
+      isPublic: spec.secrecy !== undefined,
+    };
   }
 
   /** A page costs a replay. With a baseline, it waits for the comparison, because nobody reads that of an old cause. */
@@ -355,6 +362,7 @@ export class CampaignCauses {
 
   private needsExplanation(group: Group): boolean {
     const {spec, failOn} = this.options;
+    if (group.counts.some(({like}) => isWithheld(like.finding))) return false;
     if (spec.baseline === undefined) return !isOfDifference(group);
     return isCompared(group) && (group.comparison?.verdict !== 'old' || failOn === 'any');
   }
@@ -370,22 +378,10 @@ export class CampaignCauses {
       if (source === undefined) continue;
       this.tried.add(run);
       const accepted = this.options.accepted.fixes;
-      return [{kind: 'attribute', run: source, changes: this.changesFor(run), accepted}, run];
+      const changes = laterChangesFor(run, this.causes.values(), this.options.state);
+      return [{kind: 'attribute', run: source, changes, accepted}, run];
     }
     return undefined;
-  }
-
-  /** The changes of later releases that have fixed the symptom of this run, in this campaign or an earlier one. */
-  private changesFor(run: KeptRun): Cure[] {
-    const own = [...this.causes.values()].map((one) => ({cure: one.diagnosis?.cure, symptoms: symptomsOf(one)}));
-    const changes = new Map<string, Cure>();
-    // The state can be from a version that knew other changes.
-    const earlier = this.options.state.causes.filter((one) => fixesOf({cure: one.cure}).every(isFixable));
-    for (const {cure, symptoms} of [...own, ...earlier]) {
-      if (cure?.kind !== 'later-release' || cure.change === undefined) continue;
-      if (symptoms.includes(symptomOf(run.finding))) changes.set(cure.change, cure);
-    }
-    return [...changes.values()];
   }
 
   private nextReplay(secondsLeft: number, {replaySeconds = Number.POSITIVE_INFINITY}: Turns): ReplayTask | undefined {

@@ -9,7 +9,8 @@ import {checkNamed} from '../../history/findings/checks.ts';
 import {componentOf} from '../../history/findings/component.ts';
 import {isIndependent, isSeenThrough} from '../../history/findings/independent.ts';
 import {assertionOf} from '../../history/findings/same-failure.ts';
-import {type Severity, worstOf} from '../../history/findings/severity.ts';
+import {type Severity, worstOf} from '../../history/findings/severities.ts';
+import {isNameOfVulnerability} from '../../history/findings/severity.ts';
 import {releasesIn} from '../../library/file/release-range.ts';
 import {baselinePagePath} from '../../reports/baseline/baseline-page.ts';
 import type {BaselineComparison, ReportedCause} from '../../reports/campaign/campaign-report.ts';
@@ -24,6 +25,7 @@ import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {versionOf} from '../../server-core/release/release.ts';
 import {RELEASED} from '../../server-core/release/released.ts';
 import {notCompared} from '../baseline/runs/compare-failure.ts';
+import {isWithheld} from '../secrecy/withhold.ts';
 import {storedSeverityOf} from '../state/state.ts';
 import {blamedFinding, severityOfCause} from './culprits.ts';
 import type {Entry} from './entries.ts';
@@ -65,7 +67,8 @@ export function factsOf(entry: Entry) {
     title: titleOfEntry(entry, first, diagnosis?.certainty === 'proven' ? diagnosis.cure : undefined),
     check: earlier?.check ?? first?.finding.check ?? '',
     severity: severityOfEntry(entry, diagnosis?.cure),
-    component: first === undefined ? earlier?.component : componentOf(blamedFinding(first)),
+    component:
+      first === undefined || isWithheld(first.finding) ? earlier?.component : componentOf(blamedFinding(first)),
     cure: diagnosis?.cure,
     certainty: diagnosis?.certainty ?? 'unknown',
     releases: releases.length > 0 ? releases : (earlier?.releases ?? []),
@@ -73,13 +76,11 @@ export function factsOf(entry: Entry) {
   };
 }
 
-const ADVISORY = /^(?:CVE|GHSA)-/;
-
 /** It never falls, because a later night may see only a milder symptom of the bug. */
 function severityOfEntry(entry: Entry, cure: Cure | undefined): Severity {
   const {earlier} = entry;
   const groups = groupsOf(entry);
-  if (fixesOf({cure}).some((id) => ADVISORY.test(id))) return 'security';
+  if (fixesOf({cure}).some(isNameOfVulnerability)) return 'security';
   if (groups.length === 0) return storedSeverityOf(must(earlier, 'a cause has a run or a past'));
   return worstOf([...groups.map(severityOfCause), earlier?.name === entry.name ? earlier.severity : undefined]);
 }
@@ -156,7 +157,11 @@ function detailOf(entry: Entry, {cure, title}: ReturnType<typeof factsOf>, date:
 
 /** Says so if the time limit or a signal is why the entry has no explanation. */
 function earlyEndOf(entry: Entry, {endedBy}: Found): string {
-  const isWanted = isActive(entry) && !isDifferenceEntry(entry) && entry.own?.comparison?.verdict !== 'old';
+  const isWanted =
+    isActive(entry) &&
+    !isDifferenceEntry(entry) &&
+    entry.own?.comparison?.verdict !== 'old' &&
+    !likesOf(entry).some(({finding}) => isWithheld(finding));
   if (endedBy === undefined || !isWanted || explanationOf(entry) !== undefined) return '';
   const search = entry.own === undefined ? 'the search for its cause' : 'the shrinking and the proof';
   return `${endedBy === 'time' ? 'The time limit' : 'A signal'} ended ${search}`;
@@ -186,7 +191,10 @@ export function reportedCause(
   const scenarios = [...new Set(shown.map(({like}) => like.scenario))]
     .map((scenario) => ({scenario, runCount: runCountOf(shown.filter(({like}) => like.scenario === scenario))}))
     .filter(({runCount}) => runCount > 0);
-  const runs = groups.flatMap((one) => one.runs.toSorted(shortestFirst)).slice(0, KEPT_MAX);
+  const kept = groups.flatMap((one) => one.runs.toSorted(shortestFirst)).slice(0, KEPT_MAX);
+  // Whoever has the seed of a run can repeat it.
+  const runs = kept.filter(({finding}) => !isWithheld(finding));
+  const encrypted = kept.find((one) => one.encrypted !== undefined)?.encrypted;
   const [first] = runs;
   const isDifference = isDifferenceEntry(entry);
   const comparison = hasBaseline && isActive(entry) ? comparisonOf(entry, found) : undefined;
@@ -214,6 +222,7 @@ export function reportedCause(
     severity: facts.severity,
     component: facts.component,
     ...lead,
+    ...(runs.length < kept.length && {withheld: {record: encrypted}}),
     ...(intermediary !== undefined && {intermediary}),
     detail: [detailOf(entry, facts, date), isReal || comparison?.isUnfinished ? '' : earlyEndOf(entry, found)]
       .filter(Boolean)

@@ -8,7 +8,7 @@ import {writeText} from '../../base/host/files.ts';
 import {readVersioned} from '../../base/host/versioned-file.ts';
 import type {Diagnosis} from '../../explain/cause/failure.ts';
 import type {Finding} from '../../history/findings/finding.ts';
-import {SEVERITIES} from '../../history/findings/severity.ts';
+import {SEVERITIES} from '../../history/findings/severities.ts';
 import {placeCodeSchema, situationPartSchema} from '../../history/situation-schema.ts';
 import {NAME_PATTERN} from './names.ts';
 
@@ -45,6 +45,8 @@ const keptRun = z.object({
   severity: z.enum(SEVERITIES).optional(),
   eventCount: count,
   record: inside.optional(),
+  /** In place of `record`, if its finding is withheld. */
+  encrypted: inside.optional(),
   /** Commands that take its record would be about another of its failures. */
   isAmongOthers: z.boolean().optional(),
   reproduce: z.string(),

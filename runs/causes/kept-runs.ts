@@ -6,11 +6,13 @@ import {mainFinding} from '../../explain/cause/failure.ts';
 import {failuresAmong, selectionOf} from '../../history/counted-findings.ts';
 import {isDifference, isIndependent} from '../../history/findings/independent.ts';
 import {type Identity, isSameFailure, signatureOf} from '../../history/findings/same-failure.ts';
-import {severityOf, worstOf} from '../../history/findings/severity.ts';
+import {worstOf} from '../../history/findings/severities.ts';
+import {severityOf} from '../../history/findings/severity.ts';
 import {selectionOverride} from '../../history/overrides.ts';
 import {optionsFor} from '../../reports/reproduce.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import {type AcceptedFailures, namingFindings} from '../results/accepted-failures.ts';
+import {ENCRYPTED_RECORD_FILE, isWithheld} from '../secrecy/withhold.ts';
 import type {KeptRun} from './found.ts';
 import {onlyDiffers} from './groups.ts';
 import {nameOfFinding, nameOfReason} from './names.ts';
@@ -44,8 +46,10 @@ export function keptRunOf(line: ResultLine, given: readonly Identity[], {plant, 
     severity: worstOf(findings.map(severityOf)),
     findingName: nameOfFinding(finding, scenario),
     releases: [...releases],
-    record: folder === undefined ? undefined : `${folder}/run.json`,
-    isAccepted: accepted.has({scenario, verdict, findings, releases, plant}),
+    ...(folder !== undefined &&
+      (isWithheld(finding) ? {encrypted: `${folder}/${ENCRYPTED_RECORD_FILE}`} : {record: `${folder}/run.json`})),
+    isAccepted:
+      (isWithheld(finding) && line.accepted === true) || accepted.has({scenario, verdict, findings, releases, plant}),
     ...(line.experiments?.comment && {experiment: line.experiments.comment}),
     ...(line.differential?.comment && {experiment: line.differential.comment}),
     ...(twin && {twinVerdict: verdictIn(line, finding), partedUs: twin.partedUs, difference: twin.difference?.text}),

@@ -7,6 +7,7 @@ import {isIndependent} from '../../history/findings/independent.ts';
 import {assertionOf, symptomOf} from '../../history/findings/same-failure.ts';
 import {replayLine, reproduceLine} from '../../reports/reproduce.ts';
 import {lineOf} from '../output/result-line.ts';
+import {isVulnerability} from '../secrecy/withhold.ts';
 import type {CampaignSpec} from '../spec.ts';
 import type {Replayed, ReplayTask} from '../state/replay.ts';
 import type {Replay} from './found.ts';
@@ -32,6 +33,14 @@ export function saveReplay(
   if (replayed.result === 'not-run')
     return {name, trials, result: 'not-run', why: replayed.why, neededCount: replayed.neededCount};
   const {run, job, release} = replayed;
+  // The failure that was replayed was no vulnerability, so this run says nothing about it.
+  if (spec.secrecy !== undefined && [...run.findings, ...(run.differences ?? [])].some(isVulnerability))
+    return {
+      name,
+      trials,
+      result: 'not-run',
+      why: 'its run now shows a possible vulnerability, which a public job withholds',
+    };
   const record = join(folder, RECORD_FILE);
   if (run.record !== undefined) writeText(record, run.record);
   // Real members cannot be replayed, so their run is made again.

@@ -1,6 +1,6 @@
 // runs/causes/tasks.ts: the work for causes that threads do. Tasks and answers are plain data, so a thread can be ended at any time.
 
-import {existsSync} from 'node:fs';
+import {existsSync, rmSync} from 'node:fs';
 import {dirname, join} from 'node:path';
 import {readText} from '../../base/host/files.ts';
 import type {UserOutput} from '../../base/host/user-output.ts';
@@ -12,8 +12,9 @@ import {atPace, explanationEvents} from '../../explain/repeat/budget.ts';
 import type {FolderChoice} from '../../explain/repeat/run-folder.ts';
 import {runFolder} from '../../explain/repeat/run-folder.ts';
 import {explainRecord, type Known} from '../../explain/save-explanation.ts';
-import {failedBy} from '../../history/counted-findings.ts';
+import {failedBy, selectionOf} from '../../history/counted-findings.ts';
 import {engineOf} from '../../history/engine.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import {signatureOf} from '../../history/findings/same-failure.ts';
 import type {Selection} from '../../history/overrides.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
@@ -29,6 +30,7 @@ import {type Compared, type CompareOptions, compareFailure} from '../baseline/ru
 import {type ShowOptions, showBuilds} from '../comparison/show-builds.ts';
 import {isPartJob, type Job} from '../jobs/job.ts';
 import {runJob} from '../jobs/run-job.ts';
+import {isVulnerability} from '../secrecy/withhold.ts';
 import type {Replayed, ReplayTask} from '../state/replay.ts';
 import {replayEarlier, smallCaseOf} from '../state/replay.ts';
 import type {Attribution, KnownCauses} from './attribute.ts';
@@ -49,6 +51,8 @@ export interface RunSource {
   readonly only?: Selection | undefined;
   /** The signature of the violation that counts, if the run has several. */
   readonly about?: string | undefined;
+  /** No file and no answer may tell a vulnerability. */
+  readonly isPublic?: boolean | undefined;
 }
 
 interface AttributeTask extends KnownCauses {
@@ -123,6 +127,9 @@ export async function doCauseTask(task: CauseTask): Promise<CauseAnswer> {
   try {
     if (task.kind === 'replay') return {kind: 'replay', ...(await replayEarlier(task))};
     const record = await recordOf(task.run);
+    const secret = task.run.isPublic === true ? vulnerabilityIn(record) : undefined;
+    if (record !== undefined && secret !== undefined)
+      return task.kind === 'compare' ? await compareWithheld(record, secret, task) : {kind: 'none', why: WITHHELD_WHY};
     if (task.kind === 'show' && record !== undefined) {
       await showBuilds(record, task);
       return {kind: 'show'};
@@ -147,6 +154,19 @@ export async function doCauseTask(task: CauseTask): Promise<CauseAnswer> {
     if (error instanceof InputError) return {kind: 'none', why: error.message};
     throw error;
   }
+}
+
+const WITHHELD_WHY = 'its run shows a possible vulnerability, which a public job withholds';
+
+const vulnerabilityIn = (record: RunRecord | undefined): Finding | undefined =>
+  [...(record?.findings ?? []), ...(record?.differences ?? [])].find(isVulnerability);
+
+/** Of the answer, only the verdict and its numbers are kept. */
+async function compareWithheld(record: RunRecord, secret: Finding, task: CompareTask): Promise<CauseAnswer> {
+  const about = {...failedBy(record, selectionOf(secret)), findings: [secret]};
+  const {verdict, seedCount, failedCount, baselineFailedCount} = (await compareFailure(about, placeOf(task.run), task))
+    .comparison;
+  return {kind: 'compare', comparison: {verdict, seedCount, failedCount, baselineFailedCount}};
 }
 
 function hasSameBug(record: RunRecord, {run: source, triggers}: SameBugTask): boolean {
@@ -200,6 +220,12 @@ async function explain(record: RunRecord, task: ExplainTask, isHurried: () => bo
   const told = await explainRecord(record, placeOf(run), folderFor, output, task);
   if (told?.page === undefined) return {kind: 'none', why};
   const folder = dirname(told.page);
+  const path = join(folder, SMALL_FILE);
+  // A smaller run can fail in further ways.
+  if (run.isPublic === true && existsSync(path) && vulnerabilityIn(decodeRunRecord(readText(path), path))) {
+    rmSync(folder, {recursive: true, force: true});
+    return {kind: 'none', why: WITHHELD_WHY};
+  }
   const story = {title: told.story.title, small: told.story.small, lead: told.story.lead};
   const binary = told.story.binary && {
     model: modelLines(told.story),
@@ -229,7 +255,6 @@ async function explain(record: RunRecord, task: ExplainTask, isHurried: () => bo
   };
   // A later campaign runs a case from its file.
   if (isCasePlan(record.plan)) return {...answer, small: whole};
-  const path = join(folder, SMALL_FILE);
   const {plan, seed, symptom, places} = smallCaseOf(decodeRunRecord(readText(path), path), run.scenario);
   return {...answer, small: {...whole, plan, seed, symptom, places, isSmall: isReduced(told.story)}};
 }

@@ -16,6 +16,8 @@ export const withoutPreamble = (error: string): string => error.replace(PREAMBLE
 
 /** `told`: the title from a story or from an earlier night. It gets the facts of the finding, unless it has some. */
 export function titleOf(finding: Identity, scenario: string, told?: string): string {
+  // Its detail is only an alias.
+  if (finding.rule === 'withheld') return guaranteeOf(finding).title;
   if (isSeenThrough(finding)) {
     const {program, ...plain} = finding;
     const prefix = `${program}: `;

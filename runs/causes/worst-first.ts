@@ -1,7 +1,7 @@
 // runs/causes/worst-first.ts: which cause gets the time for replays and explanations. The worst come first, and minor
 // causes get only a part of what is left.
 
-import {rankOfSeverity} from '../../history/findings/severity.ts';
+import {rankOfSeverity} from '../../history/findings/severities.ts';
 import type {ReplayTask} from '../state/replay.ts';
 import {severityOfCause} from './culprits.ts';
 import type {Group} from './found.ts';

@@ -74,7 +74,7 @@ export interface ResultLine {
   readonly differential?: DifferentialPart;
   /** Of a part of the comparison of costs. */
   readonly cost?: CostPart;
-  /** By `run --accept`. */
+  /** By `run --accept`; or by the accept file of a campaign, if the finding is withheld. */
   readonly accepted?: boolean;
   /** Has run.json, or error.txt; relative to the file. */
   readonly folder?: string;

@@ -15,6 +15,8 @@ import {claimFolder, folderName, releaseFolder, releaseOwnFolders, runFolder} fr
 import {exactSignatureOf} from '../../history/findings/same-failure.ts';
 import type {JobResult} from '../jobs/job-result.ts';
 import type {RunResult} from '../queue.ts';
+import type {Secret} from '../secrecy/secret.ts';
+import {ENCRYPTED_RECORD_FILE} from '../secrecy/withhold.ts';
 import type {RunKey} from '../spec.ts';
 import {isPlainPass, keyOfLine, lineOf, RESULTS_FILE, type ResultLine} from './result-line.ts';
 
@@ -76,6 +78,8 @@ export class ResultStore {
   private hasWarned = false;
   /** False if results.jsonl lacks a run. */
   hasAllLines = true;
+  /** Resolves when all withheld records so far are written. */
+  encrypted: Promise<void> = Promise.resolve();
   /** Runs with a finding that have no folder, because of that limit. */
   omittedCount = 0;
 
@@ -126,6 +130,19 @@ export class ResultStore {
     const saved = isSaved ? {...line, folder} : line;
     this.countSaved(saved);
     return this.append(saved);
+  }
+
+  /** Writes the line that stands for a vulnerability. The record is kept only if there is a secret to encrypt it with. */
+  saveWithheld(line: ResultLine, record: string | undefined, secret: Secret | undefined): ResultLine {
+    const savedCount = this.savedCounts.get(signatureIn(line)) ?? 0;
+    if (record === undefined || secret === undefined || savedCount >= RECORDS_MIN) return this.append(line);
+    this.savedCounts.set(signatureIn(line), savedCount + 1);
+    const folder = folderOfRun(keyOfLine(line));
+    this.encrypted = this.encrypted.then(async () => {
+      const bytes = await secret.encrypt(record);
+      this.attempt(() => writeWhole(join(this.out, folder, ENCRYPTED_RECORD_FILE), bytes));
+    });
+    return this.append({...line, folder});
   }
 
   /** Counts the record of a line towards the limit. */

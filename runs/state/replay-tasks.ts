@@ -2,7 +2,7 @@
 
 import {join} from 'node:path';
 import type {Rate} from '../../explain/fix/rate.ts';
-import {rankOfSeverity} from '../../history/findings/severity.ts';
+import {rankOfSeverity} from '../../history/findings/severities.ts';
 import {REPLAYS_FOLDER} from '../causes/found.ts';
 import {printedNameOf} from '../causes/names.ts';
 import type {LocalFiles} from '../local-files.ts';

@@ -21,7 +21,7 @@ import {FixTrials, type Reproduction, type TriedRun} from '../../explain/fix/try
 import {engineOf, releasesWithBinary} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {symptomOf} from '../../history/findings/same-failure.ts';
-import type {Severity} from '../../history/findings/severity.ts';
+import type {Severity} from '../../history/findings/severities.ts';
 import {binariesIn, buildOverridesIn, buildsIn, choiceOf, planFileOverride} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {readSituation, type Situation} from '../../history/situation.ts';

@@ -8,7 +8,8 @@ import {isFolder, writeText} from '../../base/host/files.ts';
 import {readVersioned} from '../../base/host/versioned-file.ts';
 import {InputError} from '../../base/input-error.ts';
 import {programInSymptom} from '../../history/findings/same-failure.ts';
-import {SEVERITIES, type Severity, severityOfCheck} from '../../history/findings/severity.ts';
+import {SEVERITIES, type Severity} from '../../history/findings/severities.ts';
+import {severityOfCheck} from '../../history/findings/severity.ts';
 import {explanationSchema, nameSchema, smallCaseSchema} from '../causes/found.ts';
 
 const FORMAT = {format: 'etcdsim-state', formatVersion: 1} as const;

@@ -27,7 +27,8 @@ export function bestExplained(
 export function copyFound(files: ShardFiles, found: Found, best: ReadonlySet<Group>): Found {
   const movedRun = (run: KeptRun): KeptRun => {
     // The report offers `explain` for this record.
-    if (run.record !== undefined) files.copy(posix.dirname(run.record));
+    const record = run.record ?? run.encrypted;
+    if (record !== undefined) files.copy(posix.dirname(record));
     return {...run, reproduce: files.moved(run.reproduce)};
   };
   const movedGroup = (whole: Group): Group => {

@@ -8,7 +8,9 @@ import {ERROR_FILE, RECORD_FILE} from '../../../base/run-files.ts';
 import {keyOfLine, type ResultLine, readLines} from '../../../runs/output/result-line.ts';
 import {ResultStore} from '../../../runs/output/result-store.ts';
 import type {Block, FailureFiles, Queue, RunResult} from '../../../runs/queue.ts';
+import {AcceptedFailures} from '../../../runs/results/accepted-failures.ts';
 import {Scheduler, type SchedulerOptions} from '../../../runs/schedule/scheduler.ts';
+import {secretOf, withheldLine} from '../../../runs/secrecy/withhold.ts';
 import {type CampaignSpec, type RunKey, RunOrder} from '../../../runs/spec.ts';
 import {NumberSet} from './number-set.ts';
 
@@ -16,6 +18,8 @@ export interface FolderQueueOptions extends Pick<SchedulerOptions, 'nights' | 't
   /** The command that repeats a run. */
   readonly reproduce: (run: RunKey) => string;
   readonly warn: (line: string) => void;
+  /** For a run that is withheld, because nothing can match it with the accept file afterwards. */
+  readonly accepted?: AcceptedFailures;
   /** Gets each result once: first those that the folder has, then each new one, also if the disk is full. */
   readonly onLine?: (line: ResultLine) => void;
 }
@@ -85,8 +89,12 @@ export class FolderQueue implements Queue {
   /** Stores a result, unless the folder has one for its run. */
   add(result: RunResult): void {
     if (!this.markDone(result.line)) return;
-    const line = this.store.saveRun(result);
-    this.options.onLine?.(line);
+    const {accepted = new AcceptedFailures(), onLine} = this.options;
+    const withheld = withheldLine(result.line, this.spec, accepted);
+    const secret = withheld && secretOf(this.spec);
+    const line =
+      withheld === undefined ? this.store.saveRun(result) : this.store.saveWithheld(withheld, result.record, secret);
+    onLine?.(line);
   }
 
   async *results(cursor: number): AsyncGenerator<{readonly line: ResultLine; readonly cursor: number}> {

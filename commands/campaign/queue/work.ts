@@ -39,7 +39,13 @@ export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, optio
   const knownFunctions = new Set<string>();
   const noted = new NotedDecisions(spec);
   const resultOf = (run: RunKey, made: JobResult): RunResult => {
-    const result = runResultOf(made, run.release, {has: (name) => stored.has(name) && !changed.has(name)}, met);
+    // With a secret, the job has another seed than the one by which the campaign knows its run.
+    const result = runResultOf(
+      {...made, seed: run.seed},
+      run.release,
+      {has: (name) => stored.has(name) && !changed.has(name)},
+      met,
+    );
     const reachesMore = made.functions?.some((name) => !stored.has(name)) === true;
     if (!reachesMore || options.jobOf === undefined || isCasePath(run.scenario)) return result;
     return {...result, line: {...result.line, plan: withoutChangeStalls(planOf(run.scenario, jobOf(run)))}};

@@ -49,6 +49,9 @@ jobs:
       - run: |
           # shellcheck disable=SC2086
           npx --no-install etcdsim campaign $SCENARIOS --binary "$BUILT" --binary "$OLDER" --time "$TIME" --state .etcdsim --fail-on new --out report
+        env:
+          # A public repository withholds vulnerabilities. With this secret, a key from age-keygen, it keeps them encrypted.
+          ETCDSIM_SECRET: ${{ secrets.ETCDSIM_SECRET }}
       # Also after a failed night, whose causes and plans the next one must know.
       - uses: actions/cache/save@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
         if: always()

@@ -58,10 +58,13 @@ jobs:
           path: .etcdsim
           key: etcdsim-state-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: etcdsim-state-
+      # A public repository withholds vulnerabilities. With the secret ETCDSIM_SECRET, a key from age-keygen, it keeps them encrypted.
       # The id of the workflow run selects the seeds: nights differ, and a job that is run again repeats its own.
       - run: |
           # shellcheck disable=SC2086
           npx --no-install etcdsim campaign $SCENARIOS --time "$TIME" --shard "$SHARD/$SHARDS" --state .etcdsim --fail-on new --out "shards/$SHARD"
+        env:
+          ETCDSIM_SECRET: ${{ secrets.ETCDSIM_SECRET }}
       - uses: actions/upload-artifact@v6
         if: always()
         with:
@@ -95,6 +98,8 @@ jobs:
           merge-multiple: true
           path: shards
       - run: npx --no-install etcdsim campaign merge shards/* --min-runs "$MIN_RUNS" --require-all --state .etcdsim --fail-on new --out report
+        env:
+          ETCDSIM_SECRET: ${{ secrets.ETCDSIM_SECRET }}
       # Also after a failed night, whose causes the next one must know. A cache cannot be replaced, so each attempt has its own.
       - uses: actions/cache/save@v5
         if: always()

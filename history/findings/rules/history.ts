@@ -15,6 +15,8 @@ type Stuck = Numbers<'id' | 'client'> & Names<'text'>;
 export const HISTORY_RULES = {
   /** A finding in the record of another version of etcdsim, whose rule this one lacks. It keeps its check, kind and message. */
   unrecognized: rule('verdict', ({said}: Names<'said'>) => said),
+  /** No check reports it. A public job stores it in place of a vulnerability; see runs/secrecy/withhold.ts. */
+  withheld: rule('withheld', () => 'a possible vulnerability, whose details a public job does not show'),
   'not-linearizable': rule(
     'linearizability',
     (facts: OfKey & Numbers<'placedCount' | 'count'> & {readonly stuck: Stuck | undefined}) => {

@@ -1,0 +1,112 @@
+// runs/secrecy/withhold.ts: keeps vulnerabilities out of all that a public job prints, uploads or caches.
+//
+// A run with a `security` finding is replaced before anything stores it: its line gets the finding `withheld`, and its
+// record is encrypted, or dropped if there is no secret. So causes, reports, the state and merges never see the finding.
+import {finding} from '../../history/findings/finding.ts';
+import {type Identity, identityOf, signatureOf} from '../../history/findings/same-failure.ts';
+import {isNameOfVulnerability, severityOf} from '../../history/findings/severity.ts';
+import {nameOfFinding} from '../causes/names.ts';
+import {keyOfLine, type ResultLine} from '../output/result-line.ts';
+import type {AcceptedFailures} from '../results/accepted-failures.ts';
+import type {CampaignSpec} from '../spec.ts';
+import type {State} from '../state/state.ts';
+import {Secret} from './secret.ts';
+import {isPublicJob, type Variables} from './visibility.ts';
+
+const WITHHELD = 'withheld';
+
+/** Next to where the record would be. */
+export const ENCRYPTED_RECORD_FILE = 'run.json.age';
+
+export const isWithheld = ({rule}: {readonly rule?: string | undefined}): boolean => rule === WITHHELD;
+
+export const isVulnerability = (one: Identity): boolean => severityOf(one) === 'security';
+
+/** For the spec of a campaign. A deliberate defect is no secret. Throws InputError. */
+export async function secrecyOf(env: Variables, plant: string | undefined): Promise<CampaignSpec['secrecy']> {
+  if (!isPublicJob(env) || plant !== undefined) return undefined;
+  const secret = Secret.in(env);
+  // A damaged key must not show only at the first vulnerability.
+  await secret?.encrypt('');
+  return secret === undefined ? {} : {secret: secret.fingerprint};
+}
+
+/** Throws InputError if the campaign has one, and this machine lacks it. */
+export const secretOf = ({secrecy}: Pick<CampaignSpec, 'secrecy'>): Secret | undefined =>
+  secrecy?.secret === undefined ? undefined : Secret.of(secrecy.secret);
+
+/** The fields that say how much was tested, and nothing about a failure. */
+const HARMLESS = [
+  'run',
+  'release',
+  'verdict',
+  'releases',
+  'seconds',
+  'eventCount',
+  'work',
+  'reached',
+  'pairs',
+  'met',
+  'counts',
+  'functions',
+  'decisions',
+  'calls',
+  'executesChange',
+  'cost',
+] as const satisfies readonly (keyof ResultLine)[];
+
+function harmlessPartOf(line: ResultLine): ResultLine {
+  const {experiments, differential} = line;
+  return {
+    ...(Object.fromEntries(HARMLESS.map((field) => [field, line[field]])) as Pick<
+      ResultLine,
+      (typeof HARMLESS)[number]
+    >),
+    ...(experiments && {experiments: {...experiments, comment: undefined}}),
+    ...(differential && {differential: {...differential, comment: undefined}}),
+  };
+}
+
+/** What a public job stores in place of this line. Undefined: the line can be stored as it is. */
+export function withheldLine(line: ResultLine, spec: CampaignSpec, accepted: AcceptedFailures): ResultLine | undefined {
+  if (spec.secrecy === undefined) return undefined;
+  const found = (line.verdict === 'violation' ? (line.findings ?? []) : []).map(
+    (one) => ({...one, kind: 'violation'}) as const,
+  );
+  const secrets = [...found, ...(line.differences ?? [])].filter(isVulnerability);
+  const [first] = secrets;
+  if (first === undefined) return undefined;
+  const {scenario} = keyOfLine(line);
+  const detail = secretOf(spec)?.aliasOf(nameOfFinding(first, scenario));
+  const standIn = identityOf(finding(WITHHELD, {detail}));
+  const isAccepted =
+    found.length === 0
+      ? secrets.every((one) => accepted.hasFinding(one, scenario))
+      : accepted.has({scenario, verdict: 'violation', findings: found, releases: line.releases});
+  const ages = secrets.map((one) => line.twin?.verdicts?.[signatureOf(one)]);
+  const age = ages.includes('new') ? 'new' : ages.every((one) => one === 'old') ? 'old' : undefined;
+  const {check, rule, message} = standIn;
+  return {
+    ...harmlessPartOf(line),
+    ...{verdict: 'violation', check, rule, message, findings: [standIn]},
+    ...(isAccepted && {accepted: true}),
+    ...(age !== undefined && {twin: {verdicts: {[signatureOf(standIn)]: age}}}),
+  };
+}
+
+/**
+ * The state as a public job may use it. It can have vulnerabilities from a private job, or from an earlier etcdsim. Without
+ * a secret, all withheld causes have one name, so an earlier one must not make a new one look old.
+ */
+export function publicView(state: State, {secrecy}: Pick<CampaignSpec, 'secrecy'>): State {
+  if (secrecy === undefined) return state;
+  const ranked = state.causes.filter(({severity, check}) => severity === 'security' && check !== WITHHELD);
+  const isShown = (name: string): boolean =>
+    name !== WITHHELD && !isNameOfVulnerability(name) && !ranked.some((one) => one.name === name);
+  const shown = <T>(byName: Readonly<Record<string, T>>): Record<string, T> =>
+    Object.fromEntries(Object.entries(byName).filter(([name]) => isShown(name)));
+  return {
+    causes: state.causes.filter(({name}) => isShown(name)),
+    nights: state.nights.map((night) => ({...night, causes: shown(night.causes)})),
+  };
+}
