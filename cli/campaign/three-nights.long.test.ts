@@ -69,6 +69,8 @@ test('a cause goes from new to open to resolved, and no seed repeats', async () 
   writeFileSync(plan, planText({...LOST_WRITE, faults, traffic, safetyUs: 4_500_000}));
   const replays = (passCount, failCount) => ({count: passCount + failCount, passCount, failCount});
   expect(await nightOn('first', '3.4.20', [1, 2, 3, 4])).toEqual([1, ['new 14370'], replays(0, 0), []]);
+  const accepted = await etcdsim('known-bugs', 'accept', join(root, 'first', 'report'));
+  expect(accepted.stdout).toMatch(/^14370 {2}# data: [^\n]+\n?$/);
   expect(await nightOn('second', '3.4.20', [1, 2, 4])).toEqual([3, ['open 14370'], replays(0, 1), [3]]);
   expect(await nightOn('third', '3.4.21', [1, 2, 3, 4])).toEqual([0, ['resolved 14370'], replays(1, 0), []]);
   expect([runs.length, new Set(runs).size]).toEqual([11, 11]);
