@@ -22,6 +22,7 @@ import {
   repeatLine,
   replayLine,
   shellWord,
+  traceLine,
 } from '../reports/reproduce.ts';
 import type {Story} from '../reports/story/story.ts';
 import {renderStoryPage} from '../reports/story/story-page.ts';
@@ -122,7 +123,16 @@ export async function explainCase(
   const replay = replayLine({program, record: runPath});
   const commands = binaryCommandsFor(run, {program, record: runPath});
   const places = isVerified ? [{label: reproductionTitle(!isMinimal).toLowerCase(), href: SMALL_CASE}] : [];
-  writeText(page, await renderStoryPage(story, {replay, places, trace: `${replay} --trace`, ...commands, logs: shown}));
+  writeText(
+    page,
+    await renderStoryPage(story, {
+      replay,
+      places,
+      trace: traceLine({program, record: runPath}),
+      ...commands,
+      logs: shown,
+    }),
+  );
   const reproduce = isVerified ? [`${program} run ${shellWord(file)}`, ...optionsFor(run)].join(' ') : replay;
   return {
     story,

@@ -19,7 +19,14 @@ import type {ClientPackage} from '../history/through.ts';
 import {isCasePlan, isServedPlan} from '../library/journal/record.ts';
 import {linkExplanation, renderRunPage} from '../reports/bundle.ts';
 import {reproductionTitle} from '../reports/format.ts';
-import {type BinaryCommands, binaryCommandsFor, repeatLine, replayLine, shellWord} from '../reports/reproduce.ts';
+import {
+  type BinaryCommands,
+  binaryCommandsFor,
+  repeatLine,
+  replayLine,
+  shellWord,
+  traceLine,
+} from '../reports/reproduce.ts';
 import type {Story} from '../reports/story/story.ts';
 import {renderStoryPage} from '../reports/story/story-page.ts';
 import {storyLines} from '../reports/story/story-text.ts';
@@ -124,7 +131,7 @@ async function explainPlanRun(
       ];
       const commands = binaryCommandsFor(small, {program, record});
       const {paths: logs, shown} = saveLogs(parts, folder);
-      const links = {replay: reproduce, places, trace: `${reproduce} --trace`, ...commands, logs: shown};
+      const links = {replay: reproduce, places, trace: traceLine({program, record}), ...commands, logs: shown};
       writeText(page, await renderStoryPage(story, links));
       await writeRunPage(run.record, folder, program);
       const shrink = `${program} explain ${shellWord(record)} --out ${shellWord(join(folder, 'smaller'))}`;

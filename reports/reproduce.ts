@@ -120,6 +120,8 @@ export function replayLine({program, record}: CommandPlace): string {
   return `${program} replay ${shellWord(record)}`;
 }
 
+export const traceLine = (place: CommandPlace): string => `${replayLine(place)} --trace`;
+
 /** The command that opens the record of a run of binaries in Delve. */
 export const debugLine = ({program, record}: CommandPlace): string => `${program} debug ${shellWord(record)}`;
 

@@ -11,7 +11,7 @@ import {withCommit} from '../../explain/repeat/code-commit.ts';
 import {withBlame} from '../../history/findings/component.ts';
 import {encodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import {binaryCommandsFor, repeatLine, replayLine} from '../../reports/reproduce.ts';
+import {binaryCommandsFor, repeatLine, replayLine, traceLine} from '../../reports/reproduce.ts';
 import {renderStoryPage} from '../../reports/story/story-page.ts';
 import {eventLines} from '../../reports/story/story-text.ts';
 import {type FirstPage, pathInside} from './found.ts';
@@ -40,7 +40,7 @@ export async function writeFirstPage(record: RunRecord, options: FirstPageOption
   if (needsOwnRecord) writeText(place.record, encodeRunRecord(withCommit({...record, ...(blamed && {blamed})})));
   const replay = replayLine(place);
   const places = [{label: 'record of the run', href: RECORD_FILE}];
-  const links = {replay, places, trace: `${replay} --trace`, ...binaryCommandsFor(record, place)};
+  const links = {replay, places, trace: traceLine(place), ...binaryCommandsFor(record, place)};
   writeText(`${stem}.html`, await renderStoryPage(story, links));
   return {
     page: pathInside(out, `${stem}.html`),

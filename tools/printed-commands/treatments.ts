@@ -57,7 +57,7 @@ export const ON_MODEL: Readonly<Record<string, Executed>> = {
   'reports/reproduce.ts: run --seed': {report: RUN, like: /^run /, complete: adding('--no-explain'), ...FAILS_AGAIN},
   'reports/reproduce.ts: replay': {report: RUN, like: /^replay /, ...REPLAYS},
   'reports/reproduce.ts: serve --at': {report: RUN, like: /^serve /, complete: adding('1s -- true'), ...SERVES},
-  'explain/save-explanation.ts: reproduce --trace': {report: RUN, like: /--trace$/, ...REPLAYS},
+  'reports/reproduce.ts: replayLine --trace': {report: RUN, like: /--trace$/, ...REPLAYS},
   'cli/records/record-command.ts: run --seed': {
     report: `etcdsim run --plan plan.json --seed 1 --no-explain --out kept; etcdsim run kept/*/run.json --as-case | tee plan.yaml`,
     like: /^run FILE/,
@@ -89,11 +89,6 @@ export const ON_MODEL: Readonly<Record<string, Executed>> = {
     complete: adding('--no-explain'),
     exitCode: EXIT_VIOLATION,
     prints: /violation/,
-  },
-  'explain/explain-case.ts: replay --trace': {
-    report: "etcdsim run 18667 --release 3.5.16 --out 'an explained case'; cat 'an explained case'/*/index.html",
-    like: /--trace$/,
-    ...REPLAYS,
   },
   'cli/serve/serve-output.ts: explain': EXPLAIN_SERVED,
   'explain/explain-served-program.ts: serveLine': {
