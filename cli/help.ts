@@ -23,7 +23,7 @@ export const SHORT_HELP: Readonly<Record<string, ShortHelp>> = {
     example: 'pull-request --binary new/etcd --baseline old/etcd',
   },
   upgrade: {
-    options: 'from to via config data-dir snapshot endpoints members cluster-history steps binary out json',
+    options: 'from to config before data-dir snapshot endpoints members steps binary accept out json',
     example: 'upgrade --to 3.6 --config etcd.yaml --snapshot backup.db --steps',
   },
   serve: {

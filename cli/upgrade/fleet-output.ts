@@ -84,9 +84,7 @@ function closingLines(
 ): string[] {
   const {simulatedCount, storedCount} = cache;
   const wanted = given.plan === true ? clusters.filter(({firstStep}) => firstStep !== undefined) : [];
-  const scripts = wanted.map(({row: {name, script = 'none; the page of --out says why'}}) =>
-    printable(`  ${name}: ${script}`),
-  );
+  const scripts = wanted.map(({row: {name, script}, firstStep}) => printable(`  ${name}: ${script ?? firstStep}`));
   const items = clusters.flatMap(({row}) => row.items);
   const canAccept = items.some((item) => counts(item) && !item.isAccepted && item.name !== undefined);
   const sentences = [

@@ -133,6 +133,25 @@ test('--before judges the way from the old release and flags to the new ones', (
   expect(result.stdout).toContain('The change removes gone/store.');
 }, 300_000);
 
+test('--before fails a change that keeps the release and breaks the cluster', () => {
+  const three = {release: NEWEST_36, memberCount: 3};
+  const old = {timing: NEWEST_36, forced: NEWEST_36, shrunk: three, unmounted: NEWEST_36};
+  writeFileSync(join(cwd, 'base.yaml'), fleetOf(old));
+  const changed = [
+    fleetOf({timing: one(NEWEST_36, '--heartbeat-interval=1000'), forced: one(NEWEST_36, '--force-new-cluster')}),
+    fleetOf({shrunk: three}).replace('replicas: 3', 'replicas: 1'),
+    fleetOf({unmounted: NEWEST_36}).replace('mountPath: /data', 'mountPath: /other'),
+  ];
+  const result = run(['--config', '-', '--before', 'base.yaml'], changed.join(''));
+  expect([result.status, ...rowsIn(result)]).toEqual([
+    1,
+    `timing/store ${NEWEST_36} failed needs a repair`,
+    `forced/store ${NEWEST_36} failed forces-new-cluster`,
+    `shrunk/store ${NEWEST_36} failed replicas-change`,
+    `unmounted/store ${NEWEST_36} failed data-on-no-volume`,
+  ]);
+});
+
 test('--before needs no target, and the base need not have a cluster', () => {
   writeFileSync(join(cwd, 'empty.yaml'), '---\n');
   const result = run(['--config', '-', '--before', 'empty.yaml'], fleetOf({a: '3.5.16'}));

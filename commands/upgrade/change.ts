@@ -5,7 +5,7 @@ import {dataDirInside} from '../../deployment/config/data-place.ts';
 import type {MemberConfig} from '../../deployment/config/member-config.ts';
 import {joinedFlags} from '../../deployment/config/on-route.ts';
 import {type RestartProblem, restartProblemsOf} from '../../deployment/config/restart-problems.ts';
-import {isOwnSetting, readingOf} from '../../deployment/config/rules.ts';
+import {countingSettings, isOn, isOwnSetting, readingOf} from '../../deployment/config/rules.ts';
 import {distinctReleases} from '../../deployment/examination/member-releases.ts';
 import type {UserFlags} from '../../deployment/steps/flags.ts';
 import {pathThrough} from '../../deployment/steps/route.ts';
@@ -117,6 +117,29 @@ function problemsOfDataDirs({before, after}: Change): RestartProblem[] {
   return [{name: 'data-dir-changes', condition: 'the data does not move with the path', what, advice}];
 }
 
+const forcesNewCluster = ({settings}: MemberConfig): boolean =>
+  countingSettings(settings).some(({name, value}) => name === 'force-new-cluster' && isOn(value));
+
+/** Only Kubernetes' own objects start and stop members without telling the cluster. Operators do tell it. */
+const podCountOf = (configs: readonly MemberConfig[]): number =>
+  configs.reduce((sum, {runner, replicas = 1}) => sum + (runner?.kind === 'stateful-set' ? replicas : 0), 0);
+
+function problemsOfMembers({before, after}: Change): RestartProblem[] {
+  const problems: RestartProblem[] = [];
+  if (after.some(forcesNewCluster) && !before.some(forcesNewCluster)) {
+    const what = 'with force-new-cluster, each member that starts becomes a cluster of its own';
+    const advice = `Remove force-new-cluster: ${what}`;
+    problems.push({name: 'forces-new-cluster', condition: 'this is no recovery of one member', what, advice});
+  }
+  const [oldCount, newCount] = [podCountOf(before), podCountOf(after)];
+  if (oldCount !== newCount && oldCount > 0) {
+    const what = `the replicas change from ${oldCount} to ${newCount}, but the list of members does not`;
+    const advice = `Add or remove one member at a time with etcdctl: ${what}`;
+    problems.push({name: 'replicas-change', condition: 'nothing else adds or removes the members', what, advice});
+  }
+  return problems;
+}
+
 const settingsOf = (configs: readonly MemberConfig[]): Set<string> =>
   new Set(configs.flatMap(({settings}) => settings.map(({written, value}) => `${written}=${value}`)));
 
@@ -131,9 +154,12 @@ export function changedSettings({before, after}: Change): string[] {
 export function problemsOfChange(change: Change): RestartProblem[] {
   const move = moveOf(change);
   const restarts = move !== undefined || changedSettings(change).length > 0;
+  const olds = restartProblemsOf(change.before);
   return [
     ...(move === undefined ? [] : problemsOfRoute(move)),
     ...problemsOfDataDirs(change),
-    ...(restarts ? restartProblemsOf(change.before) : []),
+    ...problemsOfMembers(change),
+    ...(restarts ? olds : []),
+    ...restartProblemsOf(change.after).filter(({name}) => !olds.some((old) => old.name === name)),
   ];
 }

@@ -158,4 +158,7 @@ test('a cluster is found before a change by its name, its file or its place, and
   const [a, b] = ['a', 'b'].map((zone) => etcd(zone, '--initial-cluster=a=http://a.svc:2380,b=http://b.svc:2380'));
   expect(before(b + a, a + b)).toEqual([['b/store a/store'], []]);
   expect(before(etcd('t'), one + other)).toEqual([['t/store ambiguous'], []]);
+  const anywhere = etcd('t').replace(/,? *namespace: t/, '');
+  expect(before(etcd('u'), anywhere)).toEqual([['u/store store'], []]);
+  expect(before(etcd('u') + etcd('v'), anywhere)[0]).toEqual(['u/store ambiguous', 'v/store ambiguous']);
 });

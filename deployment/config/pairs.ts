@@ -47,6 +47,13 @@ function pairsAmong(after: readonly ConfiguredCluster[], before: readonly Config
   return {predecessors, removed: open.size === 0 ? [...free] : []};
 }
 
+/** An object without a namespace is in the one that kubectl or Helm was given, which can be any. */
+function mayBeOneObject(a: ConfiguredCluster, b: ConfiguredCluster): boolean {
+  const [first, second] = [a, b].map(({configs}) => configs[0]?.environment);
+  const isOpen = first?.namespace === undefined || second?.namespace === undefined;
+  return isOpen && first?.template !== undefined && first.template.name === second?.template?.name;
+}
+
 export function pairsOf(after: readonly ConfiguredCluster[], before: readonly ConfiguredCluster[]): Pairs {
   const [news, olds] = [groupBy(after, ({label}) => label), groupBy(before, ({label}) => label)];
   const labels = new Set([...news.keys(), ...olds.keys()]);
@@ -60,6 +67,15 @@ export function pairsOf(after: readonly ConfiguredCluster[], before: readonly Co
     if (old === undefined) continue;
     predecessors.set(cluster, old);
     removed.delete(old);
+  }
+  const added = after.filter((one) => predecessors.get(one) === 'new');
+  for (const cluster of added) {
+    const olds = [...removed].filter((old) => mayBeOneObject(old, cluster));
+    const [old] = olds;
+    if (old === undefined) continue;
+    const isCertain = olds.length === 1 && added.filter((one) => mayBeOneObject(old, one)).length === 1;
+    predecessors.set(cluster, isCertain ? old : 'ambiguous');
+    if (isCertain) removed.delete(old);
   }
   return {predecessors, removed: [...removed]};
 }

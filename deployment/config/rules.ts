@@ -1,11 +1,13 @@
 // deployment/config/rules.ts: what a release does with each setting of a configuration. etcd: etcdmain's config.parse, flags.SetFlagsFromEnv,
 // embed.ConfigFromFile. rules.long.test.ts compares it with real binaries.
+
 import {flagNamed, hasFlagNamed} from '../../server-core/release/flags.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {FLAG_CHANGES} from '../../server-core/release/ledger/flags.ts';
 import {START_CHANGES} from '../../server-core/release/ledger/start.ts';
 import type {UserFlags} from '../steps/flags.ts';
 import {refusalOf} from '../steps/flags.ts';
+import {TIMING_FLAGS} from '../steps/refused-values.ts';
 import {keyOfFlag, typeOfKey} from './file-keys.ts';
 import type {ConfigSetting} from './member-config.ts';
 
@@ -60,6 +62,8 @@ export function readingOf(settings: readonly ConfigSetting[], release: string): 
     else if (setting.isUnknown === true) taken.delete(name);
     else if (value !== '' || (name === 'auto-compaction-mode' && source !== 'variable')) taken.set(name, setting);
   }
+  if (settings.some(({name, isUnknown}) => isUnknown === true && TIMING_FLAGS.includes(name) && !taken.has(name)))
+    for (const name of TIMING_FLAGS) taken.delete(name);
   remarks.push(...withoutCompactionMode(taken, release));
   const flagsOf = (): UserFlags =>
     Object.fromEntries(

@@ -1,5 +1,6 @@
 // deployment/steps/flags.ts: the user's flags on the way of an upgrade. Some releases do not start with flags that others need, so an operator changes
 // them together with the binary.
+
 import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import {ALWAYS_GIVEN} from '../../cluster/setup/environment.ts';
@@ -11,6 +12,7 @@ import {flagsWith, formsIn, formsOf} from '../../server-core/release/flag-forms.
 import {flagNamed, hasFlagNamed} from '../../server-core/release/flags.ts';
 import {parseDuration} from '../../server-core/server/flag-values.ts';
 import {flagsInScope, qualifyFlags} from '../../server-core/server/qualify-flags.ts';
+import {refusedValue} from './refused-values.ts';
 
 /** Flags by name, without dashes. `3.6:max-learners`: a setting of a configuration that only this later minor reads. */
 export type UserFlags = Readonly<Record<string, string>>;
@@ -67,14 +69,17 @@ export function requireFlags(release: string, flags: UserFlags): void {
     throw new InputError(
       `--flags: with --proxy=${proxy}, the process is a proxy and no member; give the flags of a member`,
     );
+  const notStarting = (message: string): InputError =>
+    new InputError(`--flags: etcd ${release} does not start with them: ${message}`);
+  const refused = refusedValue(release, flags);
+  if (refused !== undefined) throw notStarting(refused.message);
   const forms = formsOf(flags);
   for (const form of forms) outcomeOf(release, [form]);
   const outcome = outcomeOf(
     release,
     forms.filter((form) => isSimulated(release, form)),
   );
-  if (outcome.kind !== 'refused') return;
-  throw new InputError(`--flags: etcd ${release} does not start with them: ${outcome.message}`);
+  if (outcome.kind === 'refused') throw notStarting(outcome.message);
 }
 
 /** For each of the user's flags, what a member of that release gets in its place. */
@@ -113,6 +118,8 @@ export function refusalOf(release: string, flags: UserFlags): FlagRefusal | unde
   const wrong = formsOf(flags).find((form) => !isNumber(form));
   if (wrong !== undefined)
     return {name: wrong.name, message: `invalid value ${JSON.stringify(wrong.text)} for flag -${wrong.name}`};
+  const refused = refusedValue(release, flags);
+  if (refused !== undefined) return refused;
   const forms = formsOf(flags).filter((form) => isSimulated(release, form));
   const messageWithout = (name: string): string | undefined => {
     const outcome = outcomeOf(

@@ -29,6 +29,16 @@ export const RULE_TABLE: readonly (readonly [Given, string])[] = [
   [{keys: 'auto-compaction-retention: "8"'}, 'iiitt'],
   [{keys: 'auto-compaction-retention: 1h'}, 'rrrtt'],
   [{keys: 'auto-compaction-mode: ""'}, 'tttrr'],
+  [{flags: '--heartbeat-interval=500'}, 'rrrrr'],
+  [{variable: 'ETCD_HEARTBEAT_INTERVAL=50', flags: '--election-timeout=249'}, 'rrrrr'],
+  [{variable: 'ETCD_HEARTBEAT_INTERVAL=50', flags: '--election-timeout=250'}, 'ttttt'],
+  [{keys: 'election-timeout: 50001'}, 'rrrrr'],
+  [{variable: 'ETCD_HEARTBEAT_INTERVAL=0'}, 'rrrrr'],
+  [{variable: 'ETCD_LOG_LEVEL=verbose'}, 'wrrrr'],
+  [{variable: 'ETCD_LOG_LEVEL=INFO'}, 'wrttt'],
+  [{variable: 'ETCD_LOG_LEVEL=warning'}, 'wrrrt'],
+  [{variable: 'ETCD_LOG_FORMAT=text'}, 'wwwrr'],
+  [{flags: '--initial-cluster-state=old'}, 'rrrrr'],
   [{keys: 'cert-file: none'}, 'iiiii'],
 ];
 
