@@ -18,7 +18,8 @@ export function watchRecoveries(
   if (table === undefined || panic === undefined || recovery === undefined) return undefined;
   const {breakpoint} = HOST.code;
   for (const address of [panic, recovery]) tracee.writeCode(address, breakpoint);
-  let lastPanic: readonly number[] = [];
+  // Deferred functions can wait before their goroutine recovers, so several panics can be under way.
+  const panics: (readonly number[])[] = [];
   return {
     trapped: (thread: Thread) => {
       const regs = tracee.getRegs(thread.tid);
@@ -26,8 +27,8 @@ export function watchRecoveries(
       if (address !== panic && address !== recovery) return 'foreign';
       setWord(regs, REG.programCounter, address);
       tracee.setRegs(thread.tid, regs);
-      if (address === panic) lastPanic = thread.stack('at entry');
-      else recovered(framesOf(spec.path, lastPanic));
+      if (address === panic) panics.push(thread.stack('at entry'));
+      else for (const stack of panics.splice(0)) recovered(framesOf(spec.path, stack));
       tracee.writeCode(address, table.file.read(address, breakpoint.length));
       tracee.step(thread.tid);
       tracee.writeCode(address, breakpoint);
