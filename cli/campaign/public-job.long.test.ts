@@ -35,6 +35,7 @@ const PLAN = {
 
 /** What a private job says about it. The plan is the user's own file, so its words do not count. */
 const TELLING = /33343|without.permission|had no permission|nested transaction/i;
+const COVERAGE = ['reached', 'pairs', 'met', 'counts'];
 
 const filesIn = (folder) =>
   readdirSync(folder, {recursive: true, withFileTypes: true})
@@ -62,6 +63,12 @@ describe.runIf(npm !== undefined)('the nightly template', () => {
   test('fails in a public one, and says only that there is one', async () => {
     const {jobs, files, telling} = await night({});
     expect(telling).toEqual([]);
+    const results = readFileSync(
+      files.find((path) => path.endsWith('results.jsonl')),
+      'utf8',
+    );
+    const line = JSON.parse(results.split('\n')[0]);
+    expect([line.rule, ...COVERAGE.filter((field) => field in line)]).toEqual(['withheld']);
     expect(files.filter((path) => /run\.json|small\.json/.test(path))).toEqual([]);
     expect(files.filter((path) => /state\.json|junit\.xml|step-summary/.test(path)).length).toBeGreaterThan(3);
     for (const {status, output} of jobs)

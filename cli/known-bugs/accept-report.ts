@@ -12,11 +12,12 @@ import {titleOf} from '../../runs/causes/titles.ts';
 import {readManifest} from '../../runs/output/manifest.ts';
 import {RESULTS_FILE, readLines} from '../../runs/output/result-line.ts';
 import {acceptedLines} from '../../runs/results/accepted-failures.ts';
+import {isWithheld, WITHHELD} from '../../runs/secrecy/withhold.ts';
 
 function linesOfCause(group: Group): string[] {
   const open = group.counts.map(({like}) => like).filter(({isAccepted}) => !isAccepted);
   const [first] = open;
-  if (first === undefined) return [];
+  if (first === undefined || group.name === WITHHELD) return [];
   const title = titleOf(blamedFinding(first), first.scenario, group.explanation?.title);
   // The name of a bug does not accept a run that has a second one.
   const names = [group.name, ...open.filter(({hasOther}) => hasOther === true).map(({findingName}) => findingName)];
@@ -31,7 +32,7 @@ const namesIn = ({causes, waiting}: Found): string[] =>
 async function hashesIn(folder: string): Promise<string[]> {
   const hashes: string[] = [];
   for await (const {line} of readLines(join(folder, RESULTS_FILE))) {
-    if (line?.verdict !== 'violation') continue;
+    if (line?.verdict !== 'violation' || isWithheld(line)) continue;
     const findings = (line.findings ?? []).map((one) => ({...one, kind: 'violation'}) as const);
     hashes.push(...acceptedLines({findings, releases: [...(line.releases ?? [])]}));
   }
@@ -47,8 +48,12 @@ export async function linesForReport(folder: string, hash: boolean): Promise<str
   if (plant !== undefined)
     throw new InputError(`${folder}: this campaign has the deliberate defect ${plant}, which is never accepted`);
   const lines = hash ? await hashesIn(folder) : namesIn(found);
-  if (!hash && [...found.causes, ...found.waiting].some((group) => severityOfCause(group) === 'security'))
+  const secrets = [...found.causes, ...found.waiting].filter((group) => severityOfCause(group) === 'security');
+  const withheld = secrets.filter(({counts}) => counts.some(({like}) => isWithheld(like.finding)));
+  if (!hash && withheld.length < secrets.length)
     console.error('warning: these lines name a possible vulnerability. For a public repository, use --hash.');
-  if (lines.length === 0) console.error(`${folder} has no failure that is not accepted already.`);
+  if (withheld.some(({name}) => hash || name === WITHHELD))
+    console.error('warning: a withheld cause gets no line. Repeat its run on your own machine, and accept that.');
+  else if (lines.length === 0) console.error(`${folder} has no failure that is not accepted already.`);
   return lines;
 }

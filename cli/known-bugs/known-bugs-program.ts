@@ -53,7 +53,7 @@ export function addKnownBugs(program: Command, exits: Exits): void {
   knownBugs
     .command('accept')
     .description('print the lines for an --accept file that tolerate the failure of a run, or all of a campaign')
-    .argument('<record>', 'a run.json, or the output folder of a campaign')
+    .addArgument(recordArgument('the record of a run, or the output folder of a campaign'))
     .option('--hash', 'print hashes in place of names, so that a public repository reveals nothing')
     .action(
       exits(async (path: string, given) =>

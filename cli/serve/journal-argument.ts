@@ -7,8 +7,8 @@ import {OF_RUN, recordIn} from '../records/record-in.ts';
 const OF_RECORD = new WeakSet<Argument>();
 
 /** A run record, its folder, or a journal. */
-export function recordArgument(): Argument {
-  const argument = new Argument('<run.json>');
+export function recordArgument(description?: string): Argument {
+  const argument = new Argument('<run.json>', description);
   OF_RECORD.add(argument);
   return argument;
 }

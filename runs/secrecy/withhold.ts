@@ -13,7 +13,8 @@ import type {State} from '../state/state.ts';
 import {Secret} from './secret.ts';
 import {isPublicJob, type Variables} from './visibility.ts';
 
-const WITHHELD = 'withheld';
+/** The rule of the finding that stands in. Without a secret, it is also the name of every withheld cause. */
+export const WITHHELD = 'withheld';
 
 /** Next to where the record would be. */
 export const ENCRYPTED_RECORD_FILE = 'run.json.age';
@@ -35,7 +36,7 @@ export async function secrecyOf(env: Variables, plant: string | undefined): Prom
 export const secretOf = ({secrecy}: Pick<CampaignSpec, 'secrecy'>): Secret | undefined =>
   secrecy?.secret === undefined ? undefined : Secret.of(secrecy.secret);
 
-/** The fields that say how much was tested, and nothing about a failure. */
+/** The fields that say how much was tested. What the run has reached would tell how to cause its failure. */
 const HARMLESS = [
   'run',
   'release',
@@ -44,13 +45,6 @@ const HARMLESS = [
   'seconds',
   'eventCount',
   'work',
-  'reached',
-  'pairs',
-  'met',
-  'counts',
-  'functions',
-  'decisions',
-  'calls',
   'executesChange',
   'cost',
 ] as const satisfies readonly (keyof ResultLine)[];
