@@ -11,11 +11,12 @@ import {namesOfReleases} from '../history/overrides.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import type {Story} from '../reports/story/story.ts';
 import type {StoryLinks} from '../reports/story/story-page.ts';
+import {mainFinding} from './cause/failure.ts';
 import {tryOnModel} from './cause/model-cause.ts';
 import {measuredRate} from './fix/recorded-failure.ts';
 import {Budget, RATE_EVENTS} from './repeat/budget.ts';
 import {memberLogsOf} from './repeat/member-logs.ts';
-import {causeOf} from './story/cause-of.ts';
+import {causeOf, publicCauseOf} from './story/cause-of.ts';
 import {shownFrames, withShownFrames} from './story/go-stack.ts';
 
 /** Of each log on the page. Its file has all lines. */
@@ -44,10 +45,12 @@ export async function withBinaryParts(story: Story, {original, small, changed}: 
   const places = Object.values(engine.binaries)
     .slice(-1)
     .flatMap((build) => changedPlaces(build, changed ?? [], ran));
+  const finding = mainFinding(small);
+  const cause = (finding && publicCauseOf(finding, small)) ?? story.cause;
   // The model cannot run the user's program, and has neither data races nor proxies.
   const isTried =
     changed === undefined &&
-    story.cause.kind === 'new' &&
+    cause.kind === 'new' &&
     small.program === undefined &&
     small.through === undefined &&
     !isIndependent(story.guarantee);
@@ -59,7 +62,7 @@ export async function withBinaryParts(story: Story, {original, small, changed}: 
     changed: changed && places.flatMap((place) => shownFrames([place], [])),
     model: runCount === 0 ? undefined : {runCount, cause: diagnosis && causeOf(diagnosis)},
   };
-  return {story: {...story, events, binary}, logs};
+  return {story: {...story, cause, events, binary}, logs};
 }
 
 /** For a reproduction whose search has tried no other seeds. Undefined: it has no binary, or only code that is not at hand shows its failure. */

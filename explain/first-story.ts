@@ -1,5 +1,6 @@
 // explain/first-story.ts: the story of a failed run as it is, from one replay and without any search. A cause has it from
 // the moment at which it is found. An explanation later replaces it with the story of a smaller run.
+
 import {StepRecording} from '../cluster/evidence/step-recording.ts';
 import {Transcript} from '../cluster/members/transcript.ts';
 import {virtualEngineOf} from '../history/engine.ts';
@@ -13,6 +14,7 @@ import {parseRecordedPlan} from '../scenarios/plan/plan.ts';
 import {isHidden} from './cause/failure.ts';
 import {playRecord} from './repeat/repeat-record.ts';
 import {sizeOf} from './shrink/run-size.ts';
+import {publicCauseOf} from './story/cause-of.ts';
 import {withShownFrames} from './story/go-stack.ts';
 import {endOf} from './story/seen.ts';
 import {storyOf} from './story/tell.ts';
@@ -54,7 +56,7 @@ export function firstStory(
   const story = storyOf(
     {record, steps, finding},
     {
-      cause: {kind: 'undecided', certainty: 'unknown'},
+      cause: publicCauseOf(finding, record) ?? {kind: 'undecided', certainty: 'unknown'},
       variants: [],
       harmsClients: !isHidden(finding),
       originalRun: record,

@@ -7,7 +7,7 @@ import {must} from '../base/assert.ts';
 import {listedName} from '../base/case-path.ts';
 import {InputError} from '../base/input-error.ts';
 import {loadCases} from '../library/file/load-case.ts';
-import {SHIPPED_CASES_FOLDER} from '../library/file/named-case.ts';
+import {SHIPPED_CASES_FOLDER, shippedPlanFile} from '../library/file/named-case.ts';
 import {releasesIn} from '../library/file/release-range.ts';
 import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
 import type {KnownBug} from '../scenarios/known-bugs/known-bug.ts';
@@ -88,6 +88,10 @@ export function caseOf(id: string): string {
   return pathOf(`${file}.case.ts`);
 }
 
+/** The path of the plan that shows the bug on binaries, relative to the current folder. */
+export const planOf = ({onBinaries}: KnownBug): string | undefined =>
+  onBinaries && relative('.', shippedPlanFile(onBinaries.plan));
+
 /** The paths of all cases that an id or a number names. InputError if there is none. */
 export function casesOf(text: string): string[] {
   const own = KNOWN_BUGS.get(text.replace(/^#/, ''))?.case;
@@ -101,7 +105,10 @@ export function casesOf(text: string): string[] {
  */
 export function withShippedCases(names: readonly string[]): string[] {
   return names.flatMap((name) => {
-    if (NUMBER.test(name) || KNOWN_BUGS.has(name.replace(/^#/, ''))) return casesOf(name);
+    const bug = KNOWN_BUGS.get(name.replace(/^#/, ''));
+    const plan = bug === undefined || bug.case !== undefined ? undefined : planOf(bug);
+    if (plan !== undefined) return [plan];
+    if (NUMBER.test(name) || bug !== undefined) return casesOf(name);
     const [, given = name, number = ''] = /^(.*)(#\d+)$/.exec(name) ?? [];
     const isMeant = (path: string): boolean => [listedName(path), `scenarios/cases/${basename(path)}`].includes(given);
     const path = existsSync(given) ? undefined : shippedCaseFiles().find(isMeant);

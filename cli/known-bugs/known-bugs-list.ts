@@ -2,7 +2,7 @@
 
 import {releaseNamed, releasesIn} from '../../library/file/release-range.ts';
 import {partlyExaminedLines, partlyExaminedOf} from '../../runs/bisect/partly-examined.ts';
-import {bugId, caseOf, knownBug, mentionsOf, reportWithCase} from '../../runs/shipped-cases.ts';
+import {bugId, caseOf, knownBug, mentionsOf, planOf, reportWithCase} from '../../runs/shipped-cases.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import type {KnownBug} from '../../scenarios/known-bugs/known-bug.ts';
 import {type Change, releasesOfChange} from '../../server-core/release/ledger/change.ts';
@@ -45,7 +45,8 @@ function documentOf(id: string, bug: KnownBug, release?: string): object {
   return {id, ...bug, ...bugFields(id, bug), partlyExamined};
 }
 
-function releasesText({releases, isOpen, isByDesign}: KnownBug): string {
+function releasesText({releases: seen, isOpen, isByDesign, mayBeOlder}: KnownBug): string {
+  const releases = mayBeOlder === true ? `at least ${seen}` : seen;
   if (isByDesign === true) return `${releases}; by design`;
   return isOpen === true ? `${releases}; not fixed yet` : releases;
 }
@@ -84,6 +85,7 @@ function mentionLines(id: string, {bugs, changes}: NonNullable<ReturnType<typeof
 
 function showLines(id: string, bug: KnownBug): string[] {
   const {title, affects, workaround, story, sources, notShown} = bug;
+  const plan = planOf(bug);
   const shown = notShown === undefined ? caseOf(id) : `none: ${notShown}`;
   return [
     `${id}: ${title}`,
@@ -97,6 +99,7 @@ function showLines(id: string, bug: KnownBug): string[] {
     ...field('cause', story),
     ...field('sources', sources),
     ...field('case', shown),
+    ...(plan === undefined ? [] : field('on binaries', plan)),
     ...(notShown === undefined ? ['', `Reproduce: ${programName()} known-bugs find ${id}`] : []),
   ];
 }

@@ -102,8 +102,9 @@ function regressions(from: string, to: string, {hasAuth, v2KeyCount}: Known): Re
     return fixedIn === undefined ? {} : {fixedIn};
   };
   const bugs = ENTRIES.filter(({bugIn, notice}) => bugIn !== undefined && notice === undefined);
-  const known = [...KNOWN_BUGS].flatMap(([id, {releases, title, isByDesign}]): Regression[] => {
-    if (isByDesign === true || (hasAuth === false && id in AUTH_BUGS) || (lacksV2 && V2_IDS.has(id))) return [];
+  const known = [...KNOWN_BUGS].flatMap(([id, {releases, title, isByDesign, mayBeOlder}]): Regression[] => {
+    if (isByDesign === true || mayBeOlder === true) return [];
+    if ((hasAuth === false && id in AUTH_BUGS) || (lacksV2 && V2_IDS.has(id))) return [];
     // A bug of upgrades lists the releases that they start from; the ledger has those with the defect.
     const has = (release: string): boolean =>
       id in UPGRADE_BUGS

@@ -1,10 +1,12 @@
 // explain/story/cause-of.ts: the diagnosis of a failure as a part of its document (reports/story/story.ts).
 
 import {findPlant} from '../../cluster/plants.ts';
+import type {Identity} from '../../history/findings/same-failure.ts';
 import type {Cause} from '../../reports/story/story.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import type {Diagnosis} from '../cause/failure.ts';
 import {changeNamed} from '../cause/ledger-changes.ts';
+import {type FailedOn, publicBugOf} from '../cause/public-bug.ts';
 
 export function causeOf(diagnosis: Diagnosis): Cause {
   const {plant = '', cure, certainty, isUndecided, doubt, alsoIn, hiddenBy, isOpaque} = diagnosis;
@@ -35,4 +37,10 @@ export function bugCause(ids: readonly string[], verdict: Pick<BugCause, 'certai
     ...verdict,
     ...(bugs.every(({isByDesign}) => isByDesign === true) ? {isByDesign: true} : {}),
   };
+}
+
+/** For the failure of a binary. Undefined: the plan of no known bug fails like it. */
+export function publicCauseOf(finding: Identity, run: FailedOn): BugCause | undefined {
+  const id = publicBugOf(finding, run);
+  return id === undefined ? undefined : {...bugCause([id], {certainty: 'proven'}), isShownByPlan: true};
 }

@@ -2,12 +2,15 @@
 // so the user must have named its file before. It is remembered by its path, because its owner keeps editing it.
 
 import {existsSync, realpathSync} from 'node:fs';
-import {dirname} from 'node:path';
+import {dirname, join} from 'node:path';
 import {fileURLToPath} from 'node:url';
 import {namedPaths, rememberNamed} from '../../base/host/named-files.ts';
 import {ROOT} from '../../base/host/package-root.ts';
 
 export const SHIPPED_CASES_FOLDER = fileURLToPath(new URL('scenarios/cases', ROOT));
+
+/** The plan that shows a known bug on binaries. */
+export const shippedPlanFile = (name: string): string => join(SHIPPED_CASES_FOLDER, `${name}.plan.json`);
 
 const isShipped = (file: string): boolean => dirname(file) === SHIPPED_CASES_FOLDER;
 

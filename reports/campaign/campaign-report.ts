@@ -86,6 +86,8 @@ export interface ReportedCause extends Named, Lead {
   readonly knownBug?:
     | {readonly ids: readonly string[]; readonly title?: string | undefined; readonly fixedIn?: string | undefined}
     | undefined;
+  /** The link behind its name in the accept file. */
+  readonly link?: string | undefined;
   /** Of a binary: the model fails in the same way because of this bug, which proves nothing. */
   readonly bugOnModel?: ReportedCause['knownBug'];
   /** It is no known bug, but this later release passes. */

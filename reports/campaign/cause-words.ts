@@ -21,7 +21,8 @@ export function labelText(cause: ReportedCause): string {
   const {knownBug, bugOnModel, defect, fixedIn, certainty} = cause;
   const isProven = certainty === 'proven';
   if (cause.withheld !== undefined) return withheldText(cause.withheld.record);
-  if (knownBug !== undefined) return bugText(knownBug, isProven);
+  if (knownBug !== undefined) return dotted(bugText(knownBug, isProven), cause.link ?? '');
+  if (cause.link !== undefined) return `Known issue: ${cause.link}`;
   if (bugOnModel !== undefined) return bugText(bugOnModel, false);
   if (defect !== undefined) return `Deliberate defect: ${defect}`;
   if (fixedIn !== undefined) return `${isProven ? 'Fixed' : 'Possibly fixed'} in ${fixedIn}`;

@@ -1,4 +1,5 @@
 // reports/page/campaign-causes.ts: the causes on the page of a campaign. Each is one low row, so that ten fit on a screen.
+
 import {listedName} from '../../base/case-path.ts';
 import type {CampaignReport, Night, ReportedCause, ReportedSymptom} from '../campaign/campaign-report.ts';
 import {
@@ -22,6 +23,7 @@ import {causeFilter} from './campaign-filter.ts';
 import {BOTH_BUILDS, link, runList} from './campaign-links.ts';
 import {nightBars} from './campaign-nights.ts';
 import {commandLine, h} from './dom.ts';
+import {issueLink} from './story/header.ts';
 
 /** So few causes leave room for their details. */
 const UNFOLDED_MAX = 2;
@@ -41,6 +43,14 @@ export function causeList(report: CampaignReport): HTMLElement {
 
 const note = (text: string): HTMLElement | false => text !== '' && h('p', {class: 'note'}, text);
 
+/** The numbers of etcd's issues, and the user's own link. */
+function withLinks(text: string, {link: own, knownBug}: ReportedCause): (string | Node)[] {
+  return text.split(/(?<= )(https?:\S+|#\d+)/).map((part) => {
+    if (part === own) return h('a', {href: own, rel: 'noreferrer'}, own);
+    return knownBug?.ids.includes(part.slice(1)) === true ? issueLink(part.slice(1)) : part;
+  });
+}
+
 function causeRow(cause: ReportedCause, report: CampaignReport): HTMLElement {
   const {page, title, severity, scenarios} = cause;
   const where =
@@ -54,7 +64,11 @@ function causeRow(cause: ReportedCause, report: CampaignReport): HTMLElement {
       {class: 'what'},
       h('span', {class: `severity ${severity}`}, severity),
       h('h3', {}, link(page, title)),
-      note(dotted(whereText(cause), labelText(cause), buildsText(cause, report))),
+      h(
+        'p',
+        {class: 'note'},
+        ...withLinks(dotted(whereText(cause), labelText(cause), buildsText(cause, report)), cause),
+      ),
     ),
     h('div', {class: 'count'}, h('b', {}, rateText(cause, report)), where !== undefined && note(`in ${where}`)),
     report.nights.length > 1 && causeHistory(cause, report),

@@ -5,6 +5,8 @@ import type {Cause, FixingChange, Story, Variant} from './story.ts';
 /** The note of the row that proves the cause. */
 export const THE_CAUSE = 'the cause';
 
+const SHOWN_BY_PLAN = 'The plan that shows this bug fails on this binary in the same way.';
+
 export const REPORT_PRIVATELY = 'If it could harm a cluster, report it to etcd privately: see its security policy.';
 
 export const REPORT_VULNERABILITY =
@@ -55,7 +57,9 @@ export function causeLines(cause: Cause, variants: readonly Variant[]): string[]
         return [`Possibly a known bug: ${name}`, ...(cause.doubt === undefined ? [] : [`No proof: ${cause.doubt}.`])];
       return [
         `${cause.isByDesign === true ? 'By design, not a bug' : 'Known bug'}: ${name}`,
-        `Proof: with only ${cause.ids.length === 1 ? 'this bug' : 'these bugs'} fixed, ${proofOf(cause, variants)}.`,
+        cause.isShownByPlan === true
+          ? SHOWN_BY_PLAN
+          : `Proof: with only ${cause.ids.length === 1 ? 'this bug' : 'these bugs'} fixed, ${proofOf(cause, variants)}.`,
       ];
     }
   }

@@ -46,6 +46,8 @@ export type Cause = {readonly certainty: Certainty} & (
       readonly proof?: string;
       /** Why it is only possible. */
       readonly doubt?: string | undefined;
+      /** Of a binary: the plan of the bug fails on it in the same way. */
+      readonly isShownByPlan?: true;
       /** etcd wants it so. */
       readonly isByDesign?: boolean;
     }

@@ -1,7 +1,6 @@
 // runs/causes/campaign-causes.ts: the causes of a campaign while it runs. It gets each failed run, and gives out the work that finds their causes.
 // It makes no run itself. Guarantee: every failed run is counted exactly once, under its cause or as one that waits, and so is each of its independent findings.
 
-import {existsSync} from 'node:fs';
 import {join} from 'node:path';
 import {isCasePath} from '../../base/case-path.ts';
 import {EXPLAIN_SECONDS_MIN} from '../../explain/save-explanation.ts';
@@ -26,9 +25,10 @@ import {replayTasks} from '../state/replay-tasks.ts';
 import type {State} from '../state/state.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
 import type {Attribution} from './attribute.ts';
-import {blamedFinding, blameOf, countedAs, namedFor, nameOfRun, nameWithoutIntermediary} from './culprits.ts';
+import {blamedFinding, countedAs, namedFor, nameOfRun, nameWithoutIntermediary} from './culprits.ts';
 import {isOpen} from './entries.ts';
 import {canContinue, type Explained, Explanations} from './explanations.ts';
+import {FirstLooks} from './first-looks.ts';
 import type {Found, Group, KeptRun, Replay} from './found.ts';
 import {runCountOf} from './found.ts';
 import {
@@ -85,8 +85,7 @@ export class CampaignCauses {
   private readonly decided = new Map<string, readonly [name: string, hasOther: boolean]>();
   /** Runs whose experiment has started, and causes whose explanation has. Neither is tried twice. */
   private readonly tried = new WeakSet<KeptRun | Group>();
-  /** Causes whose first page was begun. */
-  private readonly described = new WeakSet<Group>();
+  private readonly firstLooks: FirstLooks;
   private readonly running = new Map<CauseTask, KeptRun | undefined>();
   private readonly comparisons = new Comparisons();
   private readonly pages: PagesToShow;
@@ -102,14 +101,18 @@ export class CampaignCauses {
     this.explanations = new Explanations(options);
     this.order = new ExplanationOrder(options.state.causes.map(({name}) => name));
     this.sameBugs = new SameBugs(options.state);
+    this.firstLooks = new FirstLooks(options, (run) => this.sourceOf(run));
     const saved = (options.saved ?? []).flatMap((one) => one ?? []);
     // A continued campaign resumes the work that was ended; a merge cannot.
     if (options.local === undefined) this.endedBy = saved.find(({endedBy}) => endedBy)?.endedBy;
     const groups = saved.flatMap(({causes}) => causes).sort((a, b) => evidenceOf(b) - evidenceOf(a));
     for (const group of groups)
       if (!this.causes.has(group.name)) this.causes.set(group.name, {...group, counts: [], runs: []});
-    for (const group of this.causes.values())
-      group.comparison = decisive(groups.filter(({name}) => name === group.name).map(({comparison}) => comparison));
+    for (const group of this.causes.values()) {
+      const same = groups.filter(({name}) => name === group.name);
+      group.comparison = decisive(same.map(({comparison}) => comparison));
+      group.publicBug = same.find(({publicBug}) => publicBug !== undefined)?.publicBug;
+    }
     // Only an explanation finds the change of a later release, so a shard without one has named such runs by their finding.
     const renamed = groups.filter(({diagnosis}) => diagnosis?.cure?.kind === 'later-release').flatMap(findingNamesOf);
     const isFinal = ({name, diagnosis, explanation}: Group) =>
@@ -186,13 +189,20 @@ export class CampaignCauses {
   take(secondsLeft: number, turns: Turns & {readonly isEarly?: boolean} = {}): CauseTask | undefined {
     const {explains = true, compares = explains, isEarly = false} = turns;
     const replay = this.nextReplay(secondsLeft, turns);
-    const isSorting = [...this.running.keys()].some(({kind}) => !['explain', 'show', 'describe'].includes(kind));
+    const isSorting = [...this.running.keys()].some(
+      ({kind}) => !['explain', 'show', 'describe', 'recognise'].includes(kind),
+    );
     const mayExplain = explains && secondsLeft >= EXPLAIN_SECONDS_MIN && (isEarly || !isSorting);
     const explanation = (isWanted: (group: Group) => boolean) =>
       mayExplain ? this.nextExplanation(isWanted, secondsLeft, turns) : undefined;
+    // `run` prints nothing before its end, and which run gets the page must not depend on its threads.
+    const isPatient = this.options.stateFolder === undefined && !Number.isFinite(secondsLeft);
+    const page = () => this.firstLooks.nextPage(this.causes.values(), (group) => this.needsPage(group));
     const next = () =>
-      this.nextFirstPage() ??
+      this.firstLooks.nextPublicBug(this.causes.values()) ??
+      (isPatient ? undefined : page()) ??
       this.nextAttribution(isEarly) ??
+      (isPatient && mayExplain ? page() : undefined) ??
       this.nextComparison({isQuick: true}) ??
       (compares && (isEarly || !isSorting) ? this.pages.next(this.causes.values()) : undefined) ??
       (mayExplain ? this.nextSameBug() : undefined) ??
@@ -216,6 +226,8 @@ export class CampaignCauses {
     } else if (task.kind === 'show') this.pages.finish(task, answer?.kind === 'show');
     else if (task.kind === 'describe' && answer?.kind === 'describe')
       groupIn(this.causes, task.name).firstPage = answer.firstPage;
+    else if (task.kind === 'recognise' && answer?.kind === 'recognise')
+      groupIn(this.causes, task.name).publicBug = answer.bug;
     else if (task.kind === 'relate' && answer?.kind === 'relate' && answer.isSame) {
       if (groupIn(this.causes, task.bug).symptomOf === undefined) groupIn(this.causes, task.name).symptomOf = task.bug;
     } else if (run !== undefined && task.kind === 'compare') {
@@ -233,8 +245,8 @@ export class CampaignCauses {
     saveCauses(this.options.out, this.found, this.causes.values());
   }
 
-  private hasUnacceptedRun({name, counts}: Group): boolean {
-    const isListed = this.options.spec.plant === undefined && this.options.accepted.hasCause(name);
+  private hasUnacceptedRun({name, publicBug, counts}: Group): boolean {
+    const isListed = this.options.spec.plant === undefined && this.options.accepted.hasCause(name, publicBug);
     return counts.some(({like}) => !like.isAccepted && (!isListed || like.hasOther === true));
   }
 
@@ -304,21 +316,9 @@ export class CampaignCauses {
     };
   }
 
-  /** A page costs a replay. With a baseline, it waits for the comparison, because nobody reads that of an old cause. */
-  private nextFirstPage(): [CauseTask, KeptRun] | undefined {
-    const {out, program, spec} = this.options;
-    for (const group of this.causes.values()) {
-      const hasPage = (group.firstPage ?? group.explanation) !== undefined || this.described.has(group);
-      if (hasPage || !this.hasUnacceptedRun(group) || (spec.baseline !== undefined && !this.needsExplanation(group)))
-        continue;
-      const run = group.runs.find(({record}) => record !== undefined && existsSync(join(out, record)));
-      const source = run && this.sourceOf(run);
-      if (run === undefined || source?.record === undefined) continue;
-      this.described.add(group);
-      const files = {out, program, path: source.record};
-      return [{kind: 'describe', run: source, name: group.name, ...files, ...blameOf(run)}, run];
-    }
-    return undefined;
+  /** With a baseline, a page waits for the comparison, because nobody reads that of an old cause. */
+  private needsPage(group: Group): boolean {
+    return this.hasUnacceptedRun(group) && (this.options.spec.baseline === undefined || this.needsExplanation(group));
   }
 
   private nextSameBug(): [CauseTask, KeptRun] | undefined {
@@ -454,8 +454,8 @@ export class CampaignCauses {
     const isProven = asked.explanation !== undefined && asked.diagnosis?.certainty === 'proven';
     if (decides && !isProven && nameOfRun(run, diagnosis) !== asked.name) {
       removeFrom(asked, run);
-      Object.assign(asked, {small: undefined, firstPage: undefined});
-      this.described.delete(asked);
+      asked.small = undefined;
+      this.firstLooks.dropPage(asked);
       this.explanations.drop(asked);
       group = this.settle(run, {diagnosis, hasOther: explained.hasOther === true});
       if (asked.diagnosis?.cure === undefined) this.examineAgain(asked);

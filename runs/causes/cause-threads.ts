@@ -24,6 +24,7 @@ export interface CauseThreadsOptions {
 
 const PURPOSES: Readonly<Record<CauseTask['kind'], Purpose>> = {
   attribute: 'causes',
+  recognise: 'causes',
   describe: 'causes',
   compare: 'comparisons',
   show: 'comparisons',
@@ -140,7 +141,7 @@ export class CauseThreads {
     } catch (error) {
       if (error instanceof NoAnswer && error.why !== 'crashed') return undefined;
       const why = `etcdsim failed: ${error instanceof Error ? error.message : String(error)}`;
-      const about = task.kind === 'replay' ? task.name : (task.run.record ?? task.run.scenario);
+      const about = 'run' in task ? (task.run.record ?? task.run.scenario) : task.name;
       this.options.warn(`warning: could not ${task.kind} ${about}: ${why}`);
       return {kind: 'none', why};
     } finally {

@@ -25,6 +25,7 @@ import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {versionOf} from '../../server-core/release/release.ts';
 import {RELEASED} from '../../server-core/release/released.ts';
 import {notCompared} from '../baseline/runs/compare-failure.ts';
+import type {AcceptedFailures} from '../results/accepted-failures.ts';
 import {isWithheld} from '../secrecy/withhold.ts';
 import {storedSeverityOf} from '../state/state.ts';
 import {blamedFinding, severityOfCause} from './culprits.ts';
@@ -179,7 +180,7 @@ function comparisonOf({own}: Entry, {endedBy}: Found): BaselineComparison {
 
 export function reportedCause(
   entry: Entry,
-  {out, program, found}: Place & {readonly found: Found},
+  {out, program, found, accepted: list}: Place & {readonly found: Found; readonly accepted: AcceptedFailures},
   {date, isReal, hasBaseline}: {readonly date: string; readonly isReal: boolean; readonly hasBaseline: boolean},
 ): ReportedCause {
   const {name, status, past, accepted, inDoubt} = entry;
@@ -213,6 +214,7 @@ export function reportedCause(
   const isSmall = replayed === small || replayed === ofReplay;
   const {faults, operations, steps, requests} = (isSmall ? explanation : undefined) ?? {};
   const {cure, releases} = facts;
+  const publicBug = entry.own?.publicBug;
   const intermediary = likesOf(entry).map(blamedFinding)[0]?.program;
   return {
     ...reportedNames(name),
@@ -228,12 +230,13 @@ export function reportedCause(
       .filter(Boolean)
       .join('. '),
     hasNoCauseYet: status === 'new' && entry.own === undefined && facts.cure === undefined,
-    knownBug: knownBugOf(cure, releases),
+    knownBug: publicBug === undefined ? knownBugOf(cure, releases) : reportedBug([publicBug], releases),
+    link: list.linkOf(name),
     ...(explanation?.bugsOnModel && {bugOnModel: reportedBug(explanation.bugsOnModel, releases)}),
     ...(cure?.kind === 'later-release' && cure.change === undefined && {fixedIn: cure.release}),
     ...(cure?.kind === 'no-defect' && {defect: likesOf(entry)[0]?.plant ?? name}),
     releases,
-    certainty: facts.certainty,
+    certainty: publicBug === undefined ? facts.certainty : 'proven',
     isExplained: explanation !== undefined || status === 'resolved',
     ...(isDifference ? {isDifference} : {}),
     comparison,

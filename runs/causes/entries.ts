@@ -108,7 +108,7 @@ const wasNameOf = (group: Group | undefined, {name, cure, isExplained}: EarlierC
 
 function judged(entry: Omit<Entry, 'status' | 'accepted' | 'inDoubt'>, {accepted: list}: Evidence): Entry {
   const {name, own, resembling, earlier, past} = entry;
-  const isListed = ({like}: Alike) => like.plant === undefined && list.hasCause(name);
+  const isListed = ({like}: Alike) => like.plant === undefined && list.hasCause(name, own?.publicBug);
   const isAccepted = (one: Alike) => one.like.isAccepted || (isListed(one) && one.like.hasOther !== true);
   const [sure, unsure] = [own?.counts ?? [], resembling.flatMap(({counts}) => counts)];
   const accepted = [...sure.filter(isAccepted), ...unsure.filter(({like}) => like.isAccepted)];

@@ -171,6 +171,8 @@ const group = z.object({
   /** The shortest ones. */
   runs: z.array(keptRun),
   firstPage: firstPage.optional(),
+  /** The known bug whose plan fails on this binary in the same way. */
+  publicBug: z.string().optional(),
   /** The cause whose bug it has too; see same-bugs.ts. */
   symptomOf: nameSchema.optional(),
   explanation: explanationSchema.optional(),

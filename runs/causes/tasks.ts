@@ -7,6 +7,7 @@ import type {UserOutput} from '../../base/host/user-output.ts';
 import {InputError} from '../../base/input-error.ts';
 import {SMALL_FILE} from '../../base/run-files.ts';
 import {type Diagnosis, failedRunIn, mainFinding} from '../../explain/cause/failure.ts';
+import {type FailedOn, publicBugOf} from '../../explain/cause/public-bug.ts';
 import {needsTriggers} from '../../explain/cause/triggers.ts';
 import {atPace, explanationEvents} from '../../explain/repeat/budget.ts';
 import type {FolderChoice} from '../../explain/repeat/run-folder.ts';
@@ -15,7 +16,7 @@ import {explainRecord, type Known} from '../../explain/save-explanation.ts';
 import {failedBy, selectionOf} from '../../history/counted-findings.ts';
 import {engineOf} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
-import {signatureOf} from '../../history/findings/same-failure.ts';
+import {type Identity, signatureOf} from '../../history/findings/same-failure.ts';
 import type {Selection} from '../../history/overrides.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
@@ -100,12 +101,27 @@ interface SameBugTask extends SameBugQuestion {
   readonly run: RunSource;
 }
 
-export type CauseTask = ReplayTask | AttributeTask | FirstPageTask | SameBugTask | CompareTask | ExplainTask | ShowTask;
+interface PublicBugTask extends FailedOn {
+  readonly kind: 'recognise';
+  readonly name: string;
+  readonly finding: Identity;
+}
+
+export type CauseTask =
+  | ReplayTask
+  | PublicBugTask
+  | AttributeTask
+  | FirstPageTask
+  | SameBugTask
+  | CompareTask
+  | ExplainTask
+  | ShowTask;
 
 export type CauseAnswer =
   | ({readonly kind: 'replay'} & Replayed)
   | ({readonly kind: 'attribute'} & Attribution)
   | {readonly kind: 'describe'; readonly firstPage: FirstPage}
+  | {readonly kind: 'recognise'; readonly bug: string | undefined}
   | {readonly kind: 'relate'; readonly isSame: boolean}
   | ({readonly kind: 'compare'} & Compared)
   | ({readonly kind: 'explain'} & Explained)
@@ -126,6 +142,7 @@ export const startsRealMembers = (task: CauseTask): boolean => task.kind === 're
 export async function doCauseTask(task: CauseTask): Promise<CauseAnswer> {
   try {
     if (task.kind === 'replay') return {kind: 'replay', ...(await replayEarlier(task))};
+    if (task.kind === 'recognise') return {kind: 'recognise', bug: publicBugOf(task.finding, task)};
     const record = await recordOf(task.run);
     const secret = task.run.isPublic === true ? vulnerabilityIn(record) : undefined;
     if (record !== undefined && secret !== undefined)

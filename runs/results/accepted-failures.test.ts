@@ -1,7 +1,10 @@
 // A line of the list accepts the violations of one run, and no part of them.
+import {mkdtempSync, rmSync, writeFileSync} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
 import {expect, test} from 'vitest';
 import type {Finding} from '../../history/findings/finding.ts';
-import {AcceptedFailures, acceptedLines, parseAccepted} from './accepted-failures.ts';
+import {AcceptedFailures, acceptedLines, parseAccepted, readAccepted} from './accepted-failures.ts';
 
 const TIMEOUT: Finding = {check: 'liveness', rule: 'no-leader', kind: 'violation', message: 'm1 does not respond'};
 const EXIT: Finding = {check: 'panic', rule: 'member-exited', kind: 'violation', message: 'm2 exited'};
@@ -37,4 +40,23 @@ test.each([
   const printed: string[] = [];
   expect(parseAccepted(text, 'a.txt', (line) => printed.push(line))).toEqual(entries);
   expect(printed).toEqual(warnings.map((part) => expect.stringContaining(part)));
+});
+
+test('the name that all withheld causes share cannot be accepted', () => {
+  expect(() => parseAccepted('withheld  # security', 'accept.txt')).toThrow(
+    /line 1: this would accept every vulnerability/,
+  );
+  expect(parseAccepted('withheld.0a1b2c3d', 'accept.txt')).toEqual(['withheld.0a1b2c3d']);
+});
+
+test('a link in a comment belongs to the entry of its line', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'accept-'));
+  const lines = ['member-exited  # see (https://example.org/issues/7).', 'service-hangs  # javascript:alert(1)'];
+  writeFileSync(join(folder, 'accept.txt'), lines.join('\r\n'));
+  const accepted = readAccepted(join(folder, 'accept.txt'));
+  rmSync(folder, {recursive: true});
+  expect(['member-exited.mvcc-put', 'service-hangs.lock'].map((name) => accepted.linkOf(name))).toEqual([
+    'https://example.org/issues/7',
+    undefined,
+  ]);
 });

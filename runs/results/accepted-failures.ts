@@ -78,16 +78,26 @@ export class AcceptedFailures {
   readonly fixes: readonly string[];
   private readonly hashes: ReadonlySet<string>;
 
+  /** By entry: the link in its comment. */
+  readonly links: ReadonlyMap<string, string>;
+
   /** `lines`: see parseAccepted(). */
-  constructor(lines: readonly string[] = []) {
+  constructor(lines: readonly string[] = [], links: ReadonlyMap<string, string> = new Map()) {
+    this.links = links;
     this.hashes = new Set(lines.filter((line) => HASH.test(line)));
     this.names = [...new Set(lines.filter((line) => !HASH.test(line)))];
     this.fixes = [...new Set(this.names.filter(isNameOfCure).flatMap(partsOf))];
   }
 
-  /** Is the cause listed, with or without its detail, or each of the bugs that it consists of? */
-  hasCause(name: string): boolean {
+  /** Is the cause listed, with or without its detail, or each of the bugs that it consists of, or its public bug? */
+  hasCause(name: string, publicBug?: string): boolean {
+    if (publicBug !== undefined && this.names.includes(publicBug)) return true;
     return isAmong(name, this.names) || partsOf(name).every((id) => this.names.includes(id));
+  }
+
+  /** The link that the user has written behind the name of the cause. */
+  linkOf(name: string): string | undefined {
+    return [...this.links].find(([entry]) => isAmong(name, [entry]))?.[1];
   }
 
   /** Is the finding listed by its own name, or by that of its reason? */
@@ -165,6 +175,25 @@ const isEntry = (word: string): boolean =>
   isNameOfFinding(word) ||
   word === UNTESTED_CHANGE;
 
+/** The line that a campaign prints is also one for a commit message. */
+const wordsOf = (line: string): string[] =>
+  line
+    .trim()
+    .replace(/^Etcdsim-Accept:\s*/i, '')
+    .split(/\s+/);
+
+/** A link ends before a bracket, a quote, or the punctuation of a sentence. */
+const LINK = /https?:\/\/[\w\-.~:/?#@%&=+]*[\w/]/;
+
+function linksIn(text: string): Map<string, string> {
+  const pairs = text.split('\n').flatMap((line): [string, string][] => {
+    const [first = '', ...rest] = wordsOf(line);
+    const link = LINK.exec(rest.join(' '))?.[0];
+    return link === undefined ? [] : [[first.replace(/[:,]$/, ''), link]];
+  });
+  return new Map(pairs);
+}
+
 /**
  * Reads a list: a name or a hash in each line, then any text. Empty lines and lines with # are skipped. `warn` gets a
  * line for each further word that looks like an entry. Throws InputError.
@@ -174,11 +203,7 @@ export function parseAccepted(text: string, path: string, warn: (line: string) =
   const ignored: {readonly name: string; readonly message: string}[] = [];
   for (const [index, line] of text.split('\n').entries()) {
     const place = `${path}, line ${index + 1}`;
-    // The line that a campaign prints is also one for a commit message.
-    const [first = '', ...rest] = line
-      .trim()
-      .replace(/^Etcdsim-Accept:\s*/i, '')
-      .split(/\s+/);
+    const [first = '', ...rest] = wordsOf(line);
     const name = first.replace(/[:,]$/, '');
     if (first === '' || first.startsWith('#')) {
       // Reports write the number of a bug as #14370.
@@ -191,6 +216,10 @@ export function parseAccepted(text: string, path: string, warn: (line: string) =
       throw new InputError(
         `${place}: not the number of a known bug, the name of a cause, or a hash; \`etcdsim known-bugs accept run.json\` prints the line of a failed run`,
       );
+    if (name === 'withheld')
+      throw new InputError(
+        `${place}: this would accept every vulnerability; repeat the run on your own machine, and add the line of \`etcdsim known-bugs accept --hash run.json\``,
+      );
     entries.push(name);
     const [beforeComment = ''] = rest.join(' ').split(/#(?!\d)/, 1);
     for (const word of beforeComment.split(/[\s,;#]+/).filter(isEntry))
@@ -201,5 +230,7 @@ export function parseAccepted(text: string, path: string, warn: (line: string) =
 }
 
 /** The value of --accept, and further entries. Throws InputError. */
-export const readAccepted = (path: string | undefined, others: readonly string[] = []): AcceptedFailures =>
-  new AcceptedFailures([...(path === undefined ? [] : parseAccepted(readText(path, 'acceptSize'), path)), ...others]);
+export function readAccepted(path: string | undefined, others: readonly string[] = []): AcceptedFailures {
+  const text = path === undefined ? '' : readText(path, 'acceptSize');
+  return new AcceptedFailures([...parseAccepted(text, path ?? ''), ...others], linksIn(text));
+}

@@ -230,6 +230,7 @@ function warningsOf(input: ReportInput, entries: readonly Entry[], cost: CostSum
   for (const [name, why] of input.tally.skipped)
     if (hasRun(name, input.tally)) warnings.push(`Some seeds of ${name} were not tested: ${why}.`);
   const used = entries.flatMap((one) => [one.name, ...partsOf(one.name), ...groupsOf(one).flatMap(findingNamesOf)]);
+  used.push(...entries.flatMap(({own}) => own?.publicBug ?? []));
   const likes = entries.flatMap(groupsOf).flatMap(({counts}) => counts);
   used.push(...likes.flatMap(({like}) => nameOfReason(like.finding) ?? []));
   used.push(...input.tally.change.summary(accepted).differences.map(({name}) => name));

@@ -8,6 +8,7 @@ import {ETCD_2_BUGS} from './etcd-2.ts';
 import type {KnownBug, KnownBugs} from './known-bug.ts';
 import {LEASE_BUGS} from './lease.ts';
 import {MEMBERSHIP_BUGS} from './membership.ts';
+import {PROCESS_BUGS} from './processes.ts';
 import {RAFT_BUGS} from './raft.ts';
 import {RECOVERY_BUGS} from './recovery.ts';
 import {STORE_BUGS} from './store.ts';
@@ -19,6 +20,7 @@ const ALL: KnownBugs = {
   ...ETCD_2_BUGS,
   ...LEASE_BUGS,
   ...MEMBERSHIP_BUGS,
+  ...PROCESS_BUGS,
   ...RAFT_BUGS,
   ...RECOVERY_BUGS,
   ...STORE_BUGS,

@@ -1,4 +1,5 @@
 // scenarios/known-bugs/known-bug.ts: one known bug of etcd, as operators need it, and what shows it.
+import type {RuleName} from '../../history/findings/rules.ts';
 
 /** Facts from upstream's reports and from real servers. The ledger of the simulated server (server-core/release/ledger) has its own. */
 interface Facts {
@@ -6,6 +7,8 @@ interface Facts {
   readonly title: string;
   /** The releases with the bug: '3.4.0-3.4.24, 3.5.0-3.5.7'. For an upgrade: the releases that it starts from. */
   readonly releases: string;
+  /** `releases` begins with the oldest one on which the bug was seen, and nobody has traced when it came. */
+  readonly mayBeOlder?: true;
   /** Who is affected, and what they notice. */
   readonly affects: string;
   /** What to do. */
@@ -18,6 +21,11 @@ interface Facts {
   readonly isOpen?: true;
   /** Upstream wants it so: no bug, but users are surprised by it. */
   readonly isByDesign?: true;
+  /**
+   * The file in scenarios/cases/, without `.plan.json`, that breaks this rule on a binary with the bug. `seedCount`: it does so
+   * with one of the seeds up to this one.
+   */
+  readonly onBinaries?: {readonly plan: string; readonly rule: RuleName; readonly seedCount?: number};
 }
 
 /**

@@ -123,6 +123,7 @@ export const RAFT_BUGS = {
     sources: '#22314 #22340 #22401; etcdserver/api/snap/db.go: SaveDBFrom',
     notShown:
       'Releases sync a new .snap file in the same folder first, which on the simulated disk, as on ext4, stores the rename too. Builds of main before the fix write no such file, and the search finds it there.',
+    onBinaries: {plan: 'lost-snapshot-file-22314', rule: 'member-exited', seedCount: 4},
   },
   '11918': {
     title: 'After a patch upgrade, a member does not start: "walpb: crc mismatch"',

@@ -1,4 +1,5 @@
 // The checks of real processes. Each finding comes from a public bug of the release.
+import {readFileSync} from 'node:fs';
 import {describe, expect, test} from 'vitest';
 import {findCurrentBinaries, findRealBinaries} from '../../base/testing/outside.ts';
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
@@ -147,12 +148,10 @@ describe.runIf(Object.values(FOLDERS).every(Boolean))('the checks of processes',
   });
 
   test('find a service that hangs while KV works (#20716)', () => {
-    const calls = [
-      call('Lease/LeaseGrant', {ID: turn(1_000), TTL: 600}, {times: 401}),
-      call('Lock/Lock', {name: 'c', lease: 1_000}),
-      call('Lock/Lock', {name: 'c', lease: turn(1_001)}, {times: 400, timeoutUs: 400_000}),
-    ];
-    const {findings} = run('3.7.5', calls);
+    const plan = JSON.parse(
+      readFileSync(new URL('../cases/lock-service-hangs-20716.plan.json', import.meta.url), 'utf8'),
+    );
+    const {findings} = runStored(plan, {seed: 1, engine: engineOf('3.7.5')});
     expect(findings).toMatchObject([{rule: 'service-hangs', message: expect.stringContaining('Lock of m1')}]);
     expect(findings[0].stack).toContain('v3lock');
   });

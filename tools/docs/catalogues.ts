@@ -111,12 +111,15 @@ const checkTable = (isForClients: boolean): string[] =>
       .map(([name, {guarantee, needs}]) => [code(name), plain(guarantee), needs]),
   );
 
-const releasesOf = ({releases, isOpen, isByDesign}: KnownBug): string =>
-  releases + (isByDesign ? '; by design' : isOpen ? '; not fixed' : '');
+const releasesOf = ({releases, isOpen, isByDesign, mayBeOlder}: KnownBug): string =>
+  (mayBeOlder ? 'at least ' : '') + releases + (isByDesign ? '; by design' : isOpen ? '; not fixed' : '');
 
 /** The title links to the case of the bug, if it has one. */
 function titleCell(id: string, bug: KnownBug, cases: readonly CaseInFile[]): string {
-  if (bug.case === undefined) return plain(bug.title);
+  if (bug.case === undefined)
+    return bug.onBinaries === undefined
+      ? plain(bug.title)
+      : `[${plain(bug.title)}](../${CASES}/${bug.onBinaries.plan}.plan.json)`;
   const found = cases.find(({file}) => stemOf(file) === bug.case);
   const {file, one} = must(found, 'the case of a known bug exists', {id});
   // Users search the page for the number of a report, which is not always the id.

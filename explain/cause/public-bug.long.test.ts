@@ -1,0 +1,56 @@
+// The plans of public bugs on real releases. A bug that is open must show, and one that is fixed must not.
+import {spawnSync} from 'node:child_process';
+import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
+import {describe, expect, onTestFinished, test} from 'vitest';
+import {findBuildWithDriver} from '../../cluster/binary/driver/testing/with-driver.ts';
+import {buildOverride} from '../../history/overrides.ts';
+import {releasesIn} from '../../library/file/release-range.ts';
+import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
+import {publicBugOf, symptomsOfPlan} from './public-bug.ts';
+
+const builds = {'3.6.18': await findBuildWithDriver('3.6.18'), '3.7.5': await findBuildWithDriver('3.7.5')};
+const WITH_PLAN = [...KNOWN_BUGS].filter(([, bug]) => bug.onBinaries !== undefined);
+
+describe.skipIf(Object.values(builds).includes(undefined))('on a supported release', () => {
+  test.each(WITH_PLAN)('the plan of %s fails if the release has that bug', (id, {releases}) => {
+    for (const [release, build] of Object.entries(builds))
+      expect([release, symptomsOfPlan(id, release, build).length > 0]).toEqual([
+        release,
+        releasesIn(releases, id).includes(release),
+      ]);
+  });
+
+  test('two panics that are under way together are both reported', () => {
+    expect(symptomsOfPlan('21829', '3.7.5', builds['3.7.5'])).toEqual([
+      expect.stringContaining('rafthttp.serverVersion'),
+      expect.stringContaining('rafthttp.minClusterVersion'),
+    ]);
+  });
+
+  test('only a failure like that of the plan gets the number', () => {
+    const run = {releases: ['3.7.5'], overrides: [buildOverride('3.7.5', builds['3.7.5'])]};
+    const hang = {check: 'hangs', rule: 'service-hangs', message: '', detail: 'Lock'};
+    expect(publicBugOf(hang, run)).toBe('20716');
+    expect(publicBugOf({...hang, detail: 'Election'}, run)).toBeUndefined();
+    expect(publicBugOf(hang, {releases: ['3.7.5']})).toBeUndefined();
+    const error = "failed to find database snapshot file (snap: snapshot file doesn't exist)";
+    expect(publicBugOf({check: 'panic', rule: 'member-exited', message: '', error}, run)).toBeUndefined();
+  });
+
+  test('a campaign shows the number, and accepts the cause by it', () => {
+    const cwd = mkdtempSync(join(tmpdir(), 'public-bug-'));
+    onTestFinished(() => rmSync(cwd, {recursive: true}));
+    const campaign = (out, ...more) =>
+      spawnSync(
+        join(import.meta.dirname, '../../bin/etcdsim'),
+        ['campaign', '22125', '--binary', builds['3.7.5'].file, '--seeds', '1', '--jobs', '1', '--out', out, ...more],
+        {cwd, encoding: 'utf8'},
+      );
+    expect(campaign('first')).toMatchObject({status: 1, stdout: expect.stringContaining('Known bug: etcd #22125')});
+    writeFileSync(join(cwd, 'accept.txt'), '22125\n');
+    expect(campaign('second', '--accept', 'accept.txt').status).toBe(0);
+    expect(readFileSync(join(cwd, 'second/summary.md'), 'utf8')).not.toContain('which no run had');
+  });
+});

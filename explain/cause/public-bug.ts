@@ -1,0 +1,61 @@
+// explain/cause/public-bug.ts: which known bug the failure of a binary is. No experiment can switch a bug off in a binary,
+// so the bug's own plan is run on it.
+// Guarantee: a failure gets the number of a bug only if that plan fails on the same binary in the same way.
+
+import {readText} from '../../base/host/files.ts';
+import {parseJson} from '../../base/parse-json.ts';
+import {onBuilds, virtualEngineOf} from '../../history/engine.ts';
+import {exactSymptomOf, type Identity} from '../../history/findings/same-failure.ts';
+import type {Build, PlanOverride} from '../../history/overrides.ts';
+import {shippedPlanFile} from '../../library/file/named-case.ts';
+import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
+import {parseRecordedPlan} from '../../scenarios/plan/plan.ts';
+import {missingIntermediary} from '../../scenarios/plan/setup-problem.ts';
+import {planForBuilds} from '../fix/other-build.ts';
+import {runExperiment} from '../repeat/experiments.ts';
+
+/** The ids of the bugs whose plans break this rule. */
+export const publicBugsWith = ({rule}: Pick<Identity, 'rule'>): string[] =>
+  [...KNOWN_BUGS].flatMap(([id, {onBinaries}]) => (onBinaries?.rule === rule ? [id] : []));
+
+/** By bug and build. A cause is asked about for its entry, its first page and its explanation. */
+const remembered = new Map<string, readonly string[]>();
+
+/** How the plan of the bug fails on the build. Empty: it passes, or the build lacks its client or proxy. */
+export function symptomsOfPlan(id: string, release: string, build: Build): readonly string[] {
+  const {plan: name = '', rule, seedCount = 1} = KNOWN_BUGS.get(id)?.onBinaries ?? {};
+  const path = shippedPlanFile(name);
+  const shipped = parseRecordedPlan(Object(parseJson(readText(path), path)), path);
+  const builds = {[release]: build};
+  const plan = planForBuilds(shipped, new Map([[shipped.cluster.release, release]]), builds);
+  const engine = onBuilds(builds);
+  if (missingIntermediary(plan, engine) !== undefined) return [];
+  for (let seed = 1; seed <= seedCount; seed++) {
+    const {findings, warnings = []} = runExperiment({plan, engine, seed}).record;
+    const own = [...findings, ...warnings].filter((one) => one.rule === rule);
+    if (own.length > 0) return own.map(exactSymptomOf);
+  }
+  return [];
+}
+
+export interface FailedOn {
+  readonly releases: readonly string[];
+  readonly overrides?: readonly PlanOverride[] | undefined;
+}
+
+/** `finding`: with the program that is to blame. Undefined: no plan fails like it, or the run has no binaries. */
+export function publicBugOf(finding: Identity, {releases, overrides = []}: FailedOn): string | undefined {
+  const engine = virtualEngineOf({overrides});
+  if (engine.program === 'model') return undefined;
+  const builds = Object.entries(engine.binaries).filter(([release]) => releases.includes(release));
+  const fails = (id: string, release: string, build: Build): boolean => {
+    const key = JSON.stringify([id, build]);
+    const symptoms = remembered.get(key) ?? symptomsOfPlan(id, release, build);
+    remembered.set(key, symptoms);
+    return symptoms.includes(exactSymptomOf(finding));
+  };
+  // Nothing says which build of an upgrade has failed, and a bug of the old one must not excuse the new one.
+  return publicBugsWith(finding).find(
+    (id) => builds.length > 0 && builds.every(([release, build]) => fails(id, release, build)),
+  );
+}
