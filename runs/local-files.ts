@@ -21,10 +21,11 @@ import {compareReleases, releaseOf} from '../server-core/release/release.ts';
 import {minorsBetween} from '../server-core/release/released.ts';
 import type {ExperimentsTask, Side, Subject} from './baseline/experiments/task.ts';
 import type {BaselineChoice} from './baseline/runs/same-seed.ts';
+import type {EarlierBuild} from './comparison/find-age.ts';
 import type {Job, RunJob} from './jobs/job.ts';
 import {secretOf} from './secrecy/withhold.ts';
 import type {CampaignSpec, RunKey} from './spec.ts';
-import {changeIn, isOwnBaseline, isPart, partIndexOf, SEARCH} from './spec.ts';
+import {isOwnBaseline, isPart, partIndexOf, SEARCH} from './spec.ts';
 
 /** Paths on this machine. */
 export interface LocalFiles {
@@ -34,6 +35,8 @@ export interface LocalFiles {
   readonly binaries?: Readonly<Record<string, string>>;
   /** A worker of a queue can lack it. */
   readonly baseline?: Build | undefined;
+  /** Those of `past.earlier`. Only the machine with the state has them. */
+  readonly earlier?: readonly EarlierBuild[] | undefined;
   /** See ExperimentsTask. */
   readonly sharedFolder?: string | undefined;
 }
@@ -60,6 +63,12 @@ export async function checkedBinary(given: Binary): Promise<Binary & {readonly h
 
 /** Each comparison costs a second run. A quarter of the time goes to them, unless they decide the verdict. */
 const PAIRED_ONE_IN = 3;
+/** About as many as the job for a pull request makes. */
+const SEEDS_OF_BEGINNING = 100;
+
+/** Is the run about the change? A night then goes on to search. */
+export const isBeginning = ({past, seeds}: CampaignSpec, {seed}: Pick<RunKey, 'seed'>): boolean =>
+  past === undefined || seed - seeds.first < SEEDS_OF_BEGINNING;
 
 /** Undefined: the campaign has none, or this machine lacks its file. */
 export function baselineOf(spec: CampaignSpec, {baseline: build}: LocalFiles = {}): BaselineChoice | undefined {
@@ -81,7 +90,7 @@ export function subjectOf(spec: CampaignSpec, local: LocalFiles, named?: string)
   return {
     build: {release, build: must(builds[release], 'the release has a binary')},
     baseline: baseline && local.baseline && {release: baseline.release, build: local.baseline},
-    change: changeIn(spec),
+    change: spec.baseline,
     others: {'previous minor': sideAt(-1), 'next minor': sideAt(1)},
     plant,
     hasExemptions: !hasNoExemptions(overrides),
@@ -133,13 +142,14 @@ export function runJobOf(spec: CampaignSpec, {scenario, release, seed}: RunKey, 
     ),
   ];
   const caseFile = path === undefined ? undefined : `${path}${number}`;
+  const baseline = baselineOf(spec, local);
   const options = {
     twice: false,
     wantRecord: false,
     wantRecordOfDifference: true,
     hasNoPage: true,
     isOneOfMany: spec.targets.length > 1,
-    baseline: baselineOf(spec, local),
+    baseline: baseline && !isBeginning(spec, {seed}) ? {...baseline, oneIn: 0} : baseline,
   };
   return {scenario, seed, caseFile, plant: spec.plant, overrides, ...options};
 }

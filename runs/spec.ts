@@ -5,12 +5,13 @@
 import {createHash} from 'node:crypto';
 import {z} from 'zod';
 import {must} from '../base/assert.ts';
+import {isCasePath} from '../base/case-path.ts';
 import {fingerprintOf} from '../base/host/fingerprint.ts';
 import {EXPERIMENTS} from '../cluster/experiments/experiment-schema.ts';
 import {buildOverride, buildsIn, choiceOf, type PlanOverride, planFileIn} from '../history/overrides.ts';
 import {COST} from '../reports/baseline/cost-summary.ts';
 import {DIFFERENTIAL} from '../reports/baseline/differential-summary.ts';
-import {BUILD_NAME, CHANGE_FIELDS, type Change, NIGHTLY_CHANGE, type NightlyChange} from './baseline/change/change.ts';
+import {BUILD_NAME, CHANGE_FIELDS} from './baseline/change/change.ts';
 
 const whole = z.number().int().min(0);
 
@@ -50,8 +51,19 @@ export const SPEC_SCHEMA = z.object({
       ...CHANGE_FIELDS,
     })
     .optional(),
-  /** Without a baseline: what the last binary has changed since the build that the state knows. */
-  nightlyChange: NIGHTLY_CHANGE.optional(),
+  /** Present in a night: a campaign that tests a binary without --baseline. If its build has changed, `baseline` is the last one. */
+  past: z
+    .object({
+      /** Tonight's, with the commit of its checkout if the binary names none. */
+      build: BUILD_NAME,
+      /** The other builds of the state that may be executed, the newest first. */
+      earlier: z.array(BUILD_NAME),
+      /** Since the last night. `located`: `baseline.changed` has all of it. */
+      change: z.enum(['none', 'located', 'unknown']),
+      /** The entries of `Etcdsim-Accept` in the commits since the earlier builds. */
+      accepts: z.array(z.string()),
+    })
+    .optional(),
   /** Of all shards together. Without `last`, only a limit ends the campaign. */
   seeds: z.object({first: whole, last: whole.optional()}),
   /** `index` counts from 1. */
@@ -59,9 +71,12 @@ export const SPEC_SCHEMA = z.object({
   /** They can change when a campaign is continued. Each scenario must run with `requireAll`, or without `minRuns`. */
   limits: z.object({
     timeMs: z.number().optional(),
-    stopAfter: whole,
+    /** Absent: the number of causes ends no campaign. */
+    stopAfter: whole.optional(),
     minRuns: whole.optional(),
     requireAll: z.boolean().optional(),
+    /** Of the built-in scenarios, only the search must run. Later nights get to the others. */
+    takesTurns: z.boolean().optional(),
     /** Any behaviour that differs from the baseline fails the job. */
     sameBehaviour: z.boolean().optional(),
     /**
@@ -89,7 +104,7 @@ export interface RunKey {
 }
 
 /** Equal for all shards of one campaign, and for a campaign that is continued with other limits or another state. */
-export function campaignKey({shard: _shard, limits: _limits, nightlyChange: _change, ...rest}: CampaignSpec): string {
+export function campaignKey({shard: _shard, limits: _limits, past: _past, ...rest}: CampaignSpec): string {
   const drivers = driverHashesOf(rest);
   return fingerprintOf({...rest, overrides: withoutDrivers(rest.overrides), ...(drivers.length > 0 && {drivers})});
 }
@@ -113,11 +128,20 @@ export const SEARCH = 'search';
 export const needsEveryScenario = ({limits}: Pick<CampaignSpec, 'limits'>): boolean =>
   limits.requireAll ?? limits.minRuns === undefined;
 
-/** Those that need not run even then: cases that take turns, and the costs, which wait for their share of the time. */
+/** Those that need not run even then: cases and scenarios that take turns, and the costs, which wait for their share of the time. */
 export function optionalScenariosOf(spec: Pick<CampaignSpec, 'targets' | 'shard' | 'limits'>): Set<string> {
-  const needsEveryCase = spec.limits.requireAll === true && spec.shard.count === 1;
-  return new Set([...(needsEveryCase ? [] : inTurnsOf(spec)), ...(scenariosOf(spec).length > 1 ? [COST] : [])]);
+  const {requireAll = false, takesTurns = false} = spec.limits;
+  const names = scenariosOf(spec);
+  return new Set([
+    ...(requireAll && spec.shard.count === 1 ? [] : inTurnsOf(spec)),
+    ...(takesTurns && !requireAll ? names.filter((name) => name !== SEARCH && !isCasePath(name)) : []),
+    ...(names.length > 1 ? [COST] : []),
+  ]);
 }
+
+/** Is it about one change, as with --baseline? Then old bugs are none of its business. A night lists them. */
+export const isReview = ({baseline, past}: Pick<CampaignSpec, 'baseline' | 'past'>): boolean =>
+  baseline !== undefined && past === undefined;
 
 /** Is the baseline the same file as the tested build? */
 export const isOwnBaseline = ({baseline, overrides}: Pick<CampaignSpec, 'baseline' | 'overrides'>): boolean =>
@@ -128,16 +152,6 @@ export const isOwnBaseline = ({baseline, overrides}: Pick<CampaignSpec, 'baselin
 /** Its SHA-256; empty: there is none. */
 export const lastBuildOf = ({overrides}: CampaignSpec): string =>
   Object.values(buildsIn(overrides) ?? {}).at(-1)?.sha256 ?? '';
-
-/** What the campaign aims at, whether a baseline or the state has shown it. */
-export const changeIn = ({baseline, nightlyChange}: CampaignSpec): Change | undefined => baseline ?? nightlyChange;
-
-/** Nights with the same key plan the same experiments. */
-export function changeKeyOf(spec: CampaignSpec, {since}: NightlyChange): string {
-  const last = lastBuildOf(spec);
-  // If the binary is the same, only its driver tells one change from the next.
-  return `${since.sha256}..${since.sha256 === last ? driverHashesOf(spec).at(-1) : last}`;
-}
 
 /** They take the place of a scenario, and each seed is one of their parts. */
 export const PARTS: readonly string[] = [DIFFERENTIAL, COST, EXPERIMENTS];

@@ -3,16 +3,15 @@
 import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import {locateBuild} from '../../cluster/binary/build-file.ts';
-import {haveSamePrograms} from '../../commands/pull-request/kept-builds.ts';
 import {type Build, buildsIn, nameOfBuild, type PlanOverride} from '../../history/overrides.ts';
 import {counted} from '../../reports/format.ts';
+import {haveSamePrograms} from '../../runs/baseline/build-copies.ts';
 import {type Change, changedLinesIn} from '../../runs/baseline/change/change.ts';
 import {type BuildComparison, changeOf, compareBuilds} from '../../runs/baseline/change/changed-functions.ts';
 import type {FileDiff} from '../../runs/baseline/change/source-diff.ts';
 import type {CampaignSpec} from '../../runs/spec.ts';
 import {missingRestoreTool} from '../../scenarios/plan/setup-problem.ts';
 import {hasRaceDetector} from '../../sim/linux/executable/go-build.ts';
-import {throughNotes} from './nightly-change.ts';
 
 export interface Baseline {
   readonly inSpec: NonNullable<CampaignSpec['baseline']>;
@@ -94,4 +93,10 @@ function diffNotes(change: Change): string[] {
       ? 'no changed line with code was found in the binary'
       : `the search is focused on ${counted(lines.length, 'changed line')} with code, in ${counted(fileCount, 'file')}`;
   return [found, ...diff.warnings.map((warning) => `warning: ${warning}`)];
+}
+
+function throughNotes({intermediaries = [], sparesMembers}: Change): string[] {
+  const names = intermediaries.map((one) => one.program + (one.package === undefined ? '' : ` with ${one.package}`));
+  const share = sparesMembers === true ? 'most' : 'half of the';
+  return names.length === 0 ? [] : [`${share} runs of the search go through the changed code: ${names.join(', ')}`];
 }

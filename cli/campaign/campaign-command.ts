@@ -1,6 +1,7 @@
 // cli/campaign/campaign-command.ts: `etcdsim campaign`: checks the options, takes the output folder, and lets the coordinator
 // run the campaign.
 
+import {join} from 'node:path';
 import {reasonOf} from '../../base/host/file-failure.ts';
 import {requireFolder} from '../../base/host/files.ts';
 import {lockFolder} from '../../base/host/folder-lock.ts';
@@ -8,9 +9,12 @@ import {makeFolder} from '../../base/host/write-file.ts';
 import {InputError} from '../../base/input-error.ts';
 import {Coordinator} from '../../commands/campaign/coordinator.ts';
 import type {Address} from '../../commands/campaign/queue/postgres-address.ts';
+import {buildsIn} from '../../history/overrides.ts';
+import type {FailRules} from '../../reports/campaign/campaign-report.ts';
 import {logLine} from '../../reports/campaign/log-line.ts';
 import {counted} from '../../reports/format.ts';
 import {shellWord} from '../../reports/reproduce.ts';
+import {copyBuild} from '../../runs/baseline/build-copies.ts';
 import {readFound} from '../../runs/causes/found.ts';
 import {type ClaimedFolder, claimCampaignFolder, removeUnfinishedExplanations} from '../../runs/output/claim-folder.ts';
 import {keepDrivers} from '../../runs/output/kept-drivers.ts';
@@ -20,9 +24,9 @@ import {CampaignResults, type ResultsOptions} from '../../runs/results/campaign-
 import {jobsWithFolders, jobWithPlan} from '../../runs/schedule/campaign-jobs.ts';
 import {publicView} from '../../runs/secrecy/withhold.ts';
 import type {CampaignSpec, RunKey} from '../../runs/spec.ts';
-import {changeKeyOf, isPart, lastBuildOf} from '../../runs/spec.ts';
-import {readLastBuild, writeLastBuild} from '../../runs/state/last-build.ts';
-import {aimedCursorOf, firstPartOf, readState} from '../../runs/state/state.ts';
+import {isPart, lastBuildOf} from '../../runs/spec.ts';
+import {BUILD_FOLDER} from '../../runs/state/kept-builds.ts';
+import {firstPartOf, readState} from '../../runs/state/state.ts';
 import {readStoredPlans, type StoredPlan} from '../../runs/state/stored-plans.ts';
 import {Stopper} from '../../runs/stopper.ts';
 import {exitCodeOfOutcome} from '../exit-code.ts';
@@ -33,14 +37,12 @@ import {reproduceLine} from '../run/reproduce.ts';
 import {campaignLog, headLine} from './campaign-log.ts';
 import {type CampaignQueue, connectQueue, workerLine} from './campaign-queue.ts';
 import {type SpecArguments, type WantedCampaign, wantedCampaign} from './campaign-spec.ts';
-import {type FailOnGiven, failOnOf} from './fail-on.ts';
-import {aimNotes, compareWithLast, openChangeOf} from './nightly-change.ts';
+import {failOnOf} from './fail-on.ts';
 
 /** The options as commander returns them. */
-export interface CampaignArguments extends SpecArguments, FailOnGiven {
+export interface CampaignArguments extends SpecArguments {
   readonly jobs?: string;
   readonly queue?: Address;
-  readonly state: string;
   readonly accept?: string;
   readonly out: string;
   readonly json?: boolean;
@@ -73,20 +75,16 @@ export async function campaignCommand(
   // Real members that wait for a core or a disk miss their timeouts.
   const threadCount = parseJobs(given.jobs, given.etcd.length === 0 ? undefined : 1);
   const wanted = await wantedCampaign(names, given);
-  const failOn = failOnOf(given, wanted.specFor(undefined));
-  const state = publicView(readState(given.state), wanted.specFor(undefined));
-  const earlier = {state, accepted: readAccepted(given.accept, accepted), ...failOn};
+  const tonight = wanted.specFor(undefined);
+  const state = publicView(readState(given.state), tonight);
+  const carried = [...(accepted ?? []), ...(tonight.past?.accepts ?? [])];
+  const build = tonight.past && Object.values(buildsIn(tonight.overrides) ?? {}).at(-1);
+  const earlier = {state, build, accepted: readAccepted(given.accept, carried), ...failOnOf(given, tonight, state)};
   const stored = readStoredPlans(given.state);
   // Shards only read it.
-  if (wanted.specFor(undefined).shard.count === 1) requireFolder(given.state, '--state');
+  if (tonight.shard.count === 1) requireFolder(given.state, '--state');
   requireFolder(out, '--out');
-  const tonight = compareWithLast(wanted.specFor(undefined), readLastBuild(given.state));
-  const specFor = (keptId: string | undefined, kept?: CampaignSpec): CampaignSpec => {
-    const spec = wanted.specFor(keptId);
-    // A campaign that is continued keeps its aim, whatever has become of the state.
-    const nightlyChange = kept === undefined ? openChangeOf(spec, tonight, earlier.state) : kept.nightlyChange;
-    return withEarlier({...spec, ...(nightlyChange && {nightlyChange})}, earlier);
-  };
+  const specFor = (keptId: string | undefined): CampaignSpec => withEarlier(wanted.specFor(keptId), earlier);
   const queue = given.queue && (await connectQueue(given.queue, warn));
   let release: (() => void) | undefined;
   try {
@@ -95,10 +93,11 @@ export async function campaignCommand(
       return lockFolder(out);
     });
     const claimed = await writing(out, () => claimCampaignFolder(out, specFor));
-    await writing(out, () => keepDrivers(wanted.specFor(undefined).overrides, out));
-    if (tonight !== undefined && !claimed.isContinued) writeLastBuild(out, tonight.last);
-    const notes = [...aimNotes(claimed.file.spec, tonight), ...wanted.notes];
-    return await runIn(claimed, {...wanted, notes, earlier, stored, threadCount, startedMs, isReview}, given, queue);
+    await writing(out, () => keepDrivers(tonight.overrides, out));
+    // The merge puts it into the state, and may lack the binary.
+    if (build !== undefined && tonight.shard.count > 1 && tonight.shard.index === 1)
+      copyBuild(build, join(out, BUILD_FOLDER));
+    return await runIn(claimed, {...wanted, earlier, stored, threadCount, startedMs, isReview}, given, queue);
   } finally {
     release?.();
     await queue?.close();
@@ -111,11 +110,9 @@ function withEarlier(spec: CampaignSpec, {state, accepted}: Pick<ResultsOptions,
   return {...spec, limits: {...spec.limits, accepted: [...accepted.names], firstPart: firstPartIn(spec, state)}};
 }
 
-function firstPartIn(spec: CampaignSpec, state: ResultsOptions['state']): number {
-  const {id, baseline, nightlyChange} = spec;
-  if (nightlyChange !== undefined) return aimedCursorOf(state, id, changeKeyOf(spec, nightlyChange))?.nextPart ?? 0;
-  return baseline === undefined ? firstPartOf(state, id, lastBuildOf(spec)) : 0;
-}
+/** With a baseline, the experiments are about the change. */
+const firstPartIn = (spec: CampaignSpec, state: ResultsOptions['state']): number =>
+  spec.baseline === undefined ? firstPartOf(state, spec.id, lastBuildOf(spec)) : 0;
 
 /** A folder that takes no file at the start is a mistake in the input. */
 async function writing<T>(out: string, write: () => T | Promise<T>): Promise<T> {
@@ -139,7 +136,8 @@ async function runIn(
     startedMs,
     isReview,
   }: WantedCampaign & {
-    readonly earlier: Pick<ResultsOptions, 'state' | 'accepted' | 'failOn' | 'passesUndecided' | 'failsOnCost'>;
+    readonly earlier: Pick<ResultsOptions, 'state' | 'build' | 'accepted' | 'passesUndecided' | 'failsOnCost'> &
+      FailRules;
     readonly stored: readonly StoredPlan[];
     readonly threadCount: number;
     readonly startedMs: number;

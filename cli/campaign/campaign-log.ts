@@ -5,6 +5,7 @@ import {join} from 'node:path';
 import {listedName} from '../../base/case-path.ts';
 import type {CampaignLog} from '../../commands/campaign/coordinator.ts';
 import {comparisonText} from '../../reports/baseline/baseline-words.ts';
+import {regressionText} from '../../reports/campaign/age-words.ts';
 import type {CampaignReport} from '../../reports/campaign/campaign-report.ts';
 import {dotted, labelText, TITLE_LENGTH_MAX} from '../../reports/campaign/cause-words.ts';
 import {isActive, isViolation} from '../../reports/campaign/failing.ts';
@@ -26,7 +27,7 @@ export function headLine({id, code, shard, seeds, limits}: CampaignSpec, where: 
     where,
     limits.timeMs !== undefined && limitText(limits.timeMs / 1000),
     seeds.last === undefined ? `id ${id}` : `seeds ${seeds.first}..${seeds.last}`,
-    `stops after ${counted(limits.stopAfter, 'cause')}`,
+    limits.stopAfter !== undefined && `stops after ${counted(limits.stopAfter, 'cause')}`,
     `etcdsim ${code}`,
   ]
     .filter((part) => part !== false)
@@ -71,7 +72,7 @@ export function campaignLog(out: string, seconds: () => number, print: (line: st
       const isWaiting = comparison?.isUnfinished === true;
       const evidence = isWaiting
         ? 'It is not yet compared with the baseline'
-        : (experiment?.text ?? (comparison && comparisonText(comparison)));
+        : (experiment?.text ?? (comparison ? comparisonText(comparison) : regressionText(cause) || undefined));
       tell(
         `${isWaiting ? 'FOUND' : statusWord(cause, report)}  ${clipped(title, TITLE_LENGTH_MAX)}`,
         dotted(

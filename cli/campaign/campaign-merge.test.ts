@@ -6,7 +6,6 @@ import {writeText} from '../../base/host/files.ts';
 import {fillTemplate} from '../../reports/page-template.ts';
 import {shellWord} from '../../reports/reproduce.ts';
 import {readFound, writeFound} from '../../runs/causes/found.ts';
-import {readLastBuild, writeLastBuild} from '../../runs/state/last-build.ts';
 import {readState} from '../../runs/state/state.ts';
 import {bug, fakeFile, fakeSpec, STALE, writeShard} from '../../runs/testing/fake-shards.ts';
 import {newFolder, resultsIn} from '../testing/campaigns.ts';
@@ -196,20 +195,4 @@ test('what cannot be merged gets one message, and nothing is written', async () 
   expect([existsSync(at('out')), resultsIn(first)]).toEqual([false, before]);
   await merge(first);
   expect((await merge(at('out'), '--out', at('twice'))).stderr).toContain('is the result of a merge');
-});
-
-test.each([
-  ['all shards', [1, 2, 3], 'time', 'new'],
-  ['a missing shard', [1, 2], 'time', 'old'],
-  ['interrupted shards', [1, 2, 3], 'interrupted', 'old'],
-  ['shards that --stop-after has ended', [1, 2, 3], 'causes', 'old'],
-])('the last build of the state after a merge with %s', async (_, indexes, ended, expected) => {
-  const {at, shard, merge} = newNight();
-  const lastBuild = (sha256) => ({build: {sha256, version: '3.7.5'}, compiler: 'go', digests: {}});
-  const nightlyChange = {changed: ['wal.changed'], since: lastBuild('old').build, stallLines: []};
-  writeLastBuild(at('state'), lastBuild('old'));
-  const shards = indexes.map((index) => shard(index, {spec: {nightlyChange}, file: {ended}}));
-  for (const folder of shards) writeLastBuild(folder, lastBuild('new'));
-  expect((await merge(...shards)).stdout).toContain('focused on: 1 function changed since etcd 3.7.5');
-  expect(readLastBuild(at('state')).build.sha256).toBe(expected);
 });

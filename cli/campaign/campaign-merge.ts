@@ -1,6 +1,7 @@
 // cli/campaign/campaign-merge.ts: `etcdsim campaign merge`: one result, one report and one night of the state from the folders
 // of the shards.
 
+import {join} from 'node:path';
 import {reasonOf} from '../../base/host/file-failure.ts';
 import {requireFolder} from '../../base/host/files.ts';
 import {lockFolder} from '../../base/host/folder-lock.ts';
@@ -19,6 +20,7 @@ import {printReport, writeReports} from '../../runs/output/write-reports.ts';
 import {readAccepted} from '../../runs/results/accepted-failures.ts';
 import type {CampaignResults} from '../../runs/results/campaign-results.ts';
 import {publicView, secretOf} from '../../runs/secrecy/withhold.ts';
+import {BUILD_FOLDER, filesOfCopy} from '../../runs/state/kept-builds.ts';
 import {readState} from '../../runs/state/state.ts';
 import {Stopper} from '../../runs/stopper.ts';
 import {exitCodeOfOutcome} from '../exit-code.ts';
@@ -47,13 +49,14 @@ export async function campaignMergeCommand(folders: readonly string[], given: Me
   const limits = {threadCount: parseJobs(given.jobs), timeMs: parseTimeLimitMs(given.time, '--time')};
   const minRuns =
     given.minRuns === undefined ? undefined : parseCount(given.minRuns, '--min-runs', 1, Number.MAX_SAFE_INTEGER);
-  const accepted = readAccepted(given.accept);
   const stored = readState(given.state);
   const shards = findShards(folders, out);
+  const accepted = readAccepted(given.accept, shards.spec.past?.accepts);
   const state = publicView(stored, shards.spec);
+  const [build] = shards.shards.flatMap(({folder}) => filesOfCopy(join(folder, BUILD_FOLDER)) ?? []);
   // Its experiments need the seeds.
   secretOf(shards.spec);
-  const failOn = failOnOf(given, shards.spec);
+  const failOn = failOnOf(given, shards.spec, state);
   const file = mergedFile(shards, {minRuns, requireAll: given.requireAll});
   requireFolder(given.state, '--state');
   requireFolder(out, '--out');
@@ -64,7 +67,17 @@ export async function campaignMergeCommand(folders: readonly string[], given: Me
     const movedTo = claimMergeFolder(out, file);
     if (movedTo !== undefined) print(logLine(`the merge that was in ${out} is now in ${movedTo}`));
     const command = [program, ...process.argv.slice(2).map((word) => shellWord(word))].join(' ');
-    const options = {out, program, command, spec: file.spec, state, stateFolder: given.state, accepted, ...failOn};
+    const options = {
+      out,
+      program,
+      command,
+      spec: file.spec,
+      state,
+      stateFolder: given.state,
+      build,
+      accepted,
+      ...failOn,
+    };
     const {results, warnings = [], ...reservations} = await mergeShards(shards, options);
     // Another version makes other runs of the same seeds.
     const isSameCode = file.spec.code === codeName();

@@ -1,7 +1,9 @@
 // cli/campaign/campaign-program.ts: the command `campaign` and its options.
+
 import {type Command, Option} from 'commander';
 import {InputError} from '../../base/input-error.ts';
 import {PLANTS} from '../../cluster/plants.ts';
+import {SEVERITIES} from '../../history/findings/severities.ts';
 import type {Exits} from '../data-dir/data-dir-program.ts';
 import {type AcceptName, addAccept, addFailOn, type FailOnName, OF_CAUSES} from '../options/failure-options.ts';
 import {nameOfOption} from '../options/old-names.ts';
@@ -23,6 +25,8 @@ Exit codes: 0 passed, 1 failed, 2 invalid input, 3 not enough runs, interrupted 
 
 Example: etcdsim campaign swarm power-loss --release 3.5 --time 20m --out out`;
 
+const OF_NIGHTS: readonly FailOnName[] = ['regression', ...SEVERITIES];
+
 export function addCampaign(program: Command, exits: Exits): void {
   const campaign = program
     .command('campaign')
@@ -41,22 +45,27 @@ export function addCampaign(program: Command, exits: Exits): void {
         // Without a binary, or before the name of a scenario, `--` only ends the options.
         const isProgram = options.binary !== undefined && first !== undefined && !namesRuns(first);
         const names = isProgram ? words : [...words, ...(command ?? [])];
-        return (await import('./campaign-command.ts')).campaignCommand(
-          names,
-          isProgram ? {...options, command} : options,
-        );
+        return (await import('./campaign-command.ts')).campaignCommand(names, {
+          ...options,
+          ...(isProgram && {command}),
+          isStateNamed: campaign.getOptionValueSource('state') === 'cli',
+        });
       }),
     );
-  addCampaignOptions(campaign, ['warning']);
+  addCampaignOptions(campaign, ['warning'], OF_NIGHTS);
   addProgramOptions(campaign);
   addMerge(campaign, exits);
 }
 
 /** `ofProgram`: the values of --fail-on and --accept that need the user's program. */
-export function addCampaignOptions(campaign: Command, ofProgram: readonly 'warning'[] = []): void {
+export function addCampaignOptions(
+  campaign: Command,
+  ofProgram: readonly 'warning'[] = [],
+  ofNights: readonly FailOnName[] = [],
+): void {
   addLimits(campaign.optionsGroup('Seeds and limits:'));
   addCluster(campaign.optionsGroup('Cluster and plan:'));
-  addNights(campaign.optionsGroup('Results:'), ['behaviour', ...ofProgram], ofProgram);
+  addNights(campaign.optionsGroup('Results:'), [...ofNights, 'behaviour', ...ofProgram], ofProgram);
   addChange(campaign.optionsGroup('The change, with --baseline:'));
 }
 
@@ -91,7 +100,7 @@ function addMerge(campaign: Command, exits: Exits): void {
         return (await import('./campaign-merge.ts')).campaignMergeCommand(folders, merge.optsWithGlobals());
       }),
     );
-  addNights(merge.optionsGroup('Results:'), [], []);
+  addNights(merge.optionsGroup('Results:'), OF_NIGHTS, []);
 }
 
 function addNights(command: Command, failOn: readonly FailOnName[], accept: readonly AcceptName[]): void {
@@ -102,7 +111,7 @@ function addNights(command: Command, failOn: readonly FailOnName[], accept: read
     )
     .option(
       '--state <folder>',
-      'where the root causes of earlier campaigns and their minimal reproductions are kept',
+      'where earlier campaigns keep their root causes and their builds; naming it allows etcdsim to execute those builds',
       '.etcdsim',
     );
   addFailOn(command, [...OF_CAUSES, 'cost', ...failOn]);
@@ -136,8 +145,14 @@ function addLimits(campaign: Command): void {
     )
     .option('--shard <i/n>', "this machine's part of the seeds, as in 3/16")
     .addOption(new Option('--guided', 'has no effect: every campaign divides its work by weights').hideHelp())
-    .option('--stop-after <n>', 'stop after finding this many root causes that fail the job', '10')
-    .option('--min-runs <n>', 'do not pass with fewer runs (default: one run of each scenario)')
+    .option(
+      '--stop-after <n>',
+      'stop after finding this many root causes that fail the job; without a time limit, 10 unless you say so',
+    )
+    .option(
+      '--min-runs <n>',
+      'do not pass with fewer runs (default: one run of each scenario; with `all` on a binary, of the search)',
+    )
     .option(
       '--require-all',
       'pass only if every scenario and case that is not skipped has run at least once, even with --min-runs',

@@ -25,12 +25,15 @@ import {reproduceLine} from '../run/reproduce.ts';
 import {baselineOf} from './campaign-baseline.ts';
 import {fromHere, targetsOf} from './campaign-targets.ts';
 import {type DiffGiven, givenDiff} from './diff-option.ts';
+import {earlierBuildsOf} from './earlier-builds.ts';
+import {type FailOnGiven, failsOnRegression} from './fail-on.ts';
 
 /** The options as commander returns them. */
 export interface SpecArguments
   extends Pick<PlanGiven, 'members' | 'for' | 'plan' | 'set'>,
     DiffGiven,
     ProgramGiven,
+    FailOnGiven,
     WarningsGiven {
   readonly exemptions?: boolean | undefined;
   readonly release: readonly string[];
@@ -41,7 +44,10 @@ export interface SpecArguments
   readonly seeds?: string;
   readonly id?: string;
   readonly shard?: string;
-  readonly stopAfter: string;
+  readonly stopAfter?: string;
+  readonly state: string;
+  /** No option: the user has typed --state. */
+  readonly isStateNamed?: boolean;
   readonly minRuns?: string;
   readonly requireAll?: boolean;
   readonly sameBehaviour?: boolean;
@@ -56,11 +62,12 @@ export interface WantedCampaign {
   readonly local: LocalFiles;
   /** What the user must know about it. */
   readonly notes: readonly string[];
-  /** The time that went into drivers, which does not count for --time. */
+  /** The time that went into drivers and earlier builds, which does not count for --time. */
   readonly driversMs: number;
 }
 
 const DEFAULT_TIME = '10m';
+const DEFAULT_STOP_AFTER = '10';
 const SHARDS_MAX = 10_000;
 
 /** Throws InputError. */
@@ -93,7 +100,14 @@ export async function wantedCampaign(
   const binaries = await Promise.all(given.etcd.map(parseBinary).map(checkedBinary));
   const {before, chosen, driversMs} = await buildsOf(typed, given);
   const builds = viewOverride({etcd: given.etcd, builds: chosen});
-  const baseline = before && baselineOf(before, builds, diff);
+  const startedMs = performance.now();
+  const mayExecute = given.isStateNamed === true || failsOnRegression(given);
+  const night = {state: given.state, mayExecute, id: namedId, overrides: builds};
+  // A program or a deliberate defect fails in the same way on every build.
+  const isNight = before === undefined && given.command === undefined && given.plant === undefined;
+  const earlier = isNight ? await earlierBuildsOf(night) : undefined;
+  const earlierMs = performance.now() - startedMs;
+  const baseline = before === undefined ? earlier?.baseline : baselineOf(before, builds, diff);
   const engine = engineOf({
     overrides: [...builds, ...binaries.map(({release, path}) => binaryOverride(release, path))],
   });
@@ -125,18 +139,30 @@ export async function wantedCampaign(
     ...(given.plant === undefined ? {} : {plant: given.plant}),
     ...(secrecy && {secrecy}),
     ...(baseline === undefined ? {} : {baseline: baseline.inSpec}),
+    ...(earlier && {past: earlier.past}),
   };
+  const isAll = names.includes('all') && names.every((name) => name === 'all' || isCasePath(name));
+  const takesTurns = earlier !== undefined && isAll && given.seeds === undefined;
   return {
     specFor: (keptId) => {
       const id = namedId ?? keptId ?? randomBytes(6).toString('hex');
-      return {id, ...fixed, seeds: seeds ?? {first: firstSeedOf(id)}, shard, limits};
+      return {
+        id,
+        ...fixed,
+        seeds: seeds ?? {first: firstSeedOf(id)},
+        shard,
+        limits: {...limits, ...(takesTurns && {takesTurns})},
+      };
     },
     local: {
       binaries: Object.fromEntries(binaries.map(({release, path}) => [release, path])),
       baseline: baseline?.build,
+      earlier: earlier?.builds,
     },
-    notes: [...(baseline?.notes ?? []), ...notes, oneSeedNote(given.seeds)].filter((note) => note !== undefined),
-    driversMs,
+    notes: [...(earlier?.notes ?? []), ...(baseline?.notes ?? []), ...notes, oneSeedNote(given.seeds)].filter(
+      (note) => note !== undefined,
+    ),
+    driversMs: driversMs + earlierMs,
   };
 }
 
@@ -186,10 +212,11 @@ function namesAndOverrides(typed: readonly string[], given: SpecArguments) {
 }
 
 export function limitsOf({seeds, time = seeds === undefined ? DEFAULT_TIME : undefined, ...given}: SpecArguments) {
+  const {stopAfter = time === undefined ? DEFAULT_STOP_AFTER : undefined} = given;
   const count = (text: string, option: string): number => parseCount(text, option, 1, Number.MAX_SAFE_INTEGER);
   return {
     ...(time === undefined ? {} : {timeMs: parseTimeLimitMs(time, '--time')}),
-    stopAfter: count(given.stopAfter, '--stop-after'),
+    ...(stopAfter !== undefined && {stopAfter: count(stopAfter, '--stop-after')}),
     ...(given.minRuns === undefined ? {} : {minRuns: count(given.minRuns, '--min-runs')}),
     ...(given.requireAll === true ? {requireAll: true} : {}),
     ...(given.sameBehaviour === true ? {sameBehaviour: true} : {}),

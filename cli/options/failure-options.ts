@@ -17,6 +17,7 @@ interface Value {
 }
 
 const CAUSES = 'failOn';
+const SEVERITY = 'failOnSeverities';
 
 const FAIL_ON = {
   any: {form: 'any', meaning: 'every root cause (default without --baseline)', field: CAUSES},
@@ -25,6 +26,25 @@ const FAIL_ON = {
     meaning: 'only root causes that were found neither in an earlier campaign nor in the baseline',
     field: CAUSES,
   },
+  regression: {
+    form: 'regression',
+    meaning: 'only root causes that an earlier build in the state lacks, until they are fixed or accepted',
+    field: CAUSES,
+  },
+  security: {
+    form: 'security',
+    meaning: 'regressions, and old vulnerabilities that are newly found',
+    field: SEVERITY,
+    isRepeatable: true,
+  },
+  data: {form: 'data', meaning: 'the same, also for lost or wrong data', field: SEVERITY, isRepeatable: true},
+  availability: {
+    form: 'availability',
+    meaning: 'the same, also for crashes and hangs',
+    field: SEVERITY,
+    isRepeatable: true,
+  },
+  minor: {form: 'minor', meaning: 'the same, for every severity', field: SEVERITY, isRepeatable: true},
   undecided: {
     form: 'undecided',
     meaning:
@@ -159,7 +179,7 @@ function store(command: Command, values: readonly Value[], word: string): void {
   const named = values.find(({form}) => (name === undefined ? form === word : form.startsWith(`${name}=`)));
   const value = named ?? values.find(({form}) => form === FILE || (form === NAME && name === undefined));
   if (value === undefined) throw new InvalidArgumentError(`Use ${values.map(({form}) => form).join(', ')}.`);
-  const given = isFree(value.form) || value.field === CAUSES ? word : text;
+  const given = isFree(value.form) || [CAUSES, SEVERITY].includes(value.field) ? word : text;
   const stored = value.isRepeatable === true ? collect(given ?? '', command.getOptionValue(value.field)) : given;
   command.setOptionValueWithSource(value.field, stored ?? true, 'cli');
 }

@@ -10,12 +10,12 @@ import {requireSupervisor} from '../../cluster/binary/build-file.ts';
 import {carriedAccepts} from '../../commands/pull-request/carried-accepts.ts';
 import {type Change, hasCode, readChange} from '../../commands/pull-request/change.ts';
 import {type CiJob, ciJobOf} from '../../commands/pull-request/ci-job.ts';
-import {BUILDS_FOLDER, type BuildFiles, haveSamePrograms, keepBuild} from '../../commands/pull-request/kept-builds.ts';
 import {type BuildCommand, BuildInterrupted, Worktree} from '../../commands/pull-request/worktree.ts';
 import {CAUSES_FOLDER} from '../../explain/save-explanation.ts';
 import type {Build} from '../../history/overrides.ts';
 import {logLine} from '../../reports/campaign/log-line.ts';
 import {counted} from '../../reports/format.ts';
+import {BUILDS_FOLDER, type BuildFiles, haveSamePrograms, keepBuild} from '../../runs/baseline/build-copies.ts';
 import {UNTESTED_CHANGE} from '../../runs/causes/names.ts';
 import {AcceptedFailures, readAccepted} from '../../runs/results/accepted-failures.ts';
 import {endsByItself} from '../../runs/spec.ts';
@@ -223,7 +223,9 @@ function copyOfState(state: string, out: string): string {
   if (resolve(state) === resolve(copy))
     throw new InputError(`--state ${state}: is replaced each time; use another folder`);
   rmSync(copy, {recursive: true, force: true});
-  if (existsSync(state)) cpSync(state, copy, {recursive: true, dereference: true});
+  // The job has its own baseline.
+  const filter = (path: string): boolean => resolve(path) !== resolve(state, BUILDS_FOLDER);
+  if (existsSync(state)) cpSync(state, copy, {recursive: true, dereference: true, filter});
   return copy;
 }
 

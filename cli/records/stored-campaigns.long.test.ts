@@ -1,4 +1,5 @@
 // What the releases from 0.2.0 on stored besides single runs opens whole: the folders and states of campaigns, a queue, and a journal.
+
 import {execFileSync} from 'node:child_process';
 import {readdirSync, readFileSync} from 'node:fs';
 import {join} from 'node:path';
@@ -13,7 +14,7 @@ import {decodeRunRecord} from '../../history/record-text.ts';
 import {readFound} from '../../runs/causes/found.ts';
 import {readManifest} from '../../runs/output/manifest.ts';
 import {SPEC_SCHEMA} from '../../runs/spec.ts';
-import {readLastBuild} from '../../runs/state/last-build.ts';
+import {readKeptBuilds} from '../../runs/state/kept-builds.ts';
 import {readState} from '../../runs/state/state.ts';
 import {readStoredPlans} from '../../runs/state/stored-plans.ts';
 import {programName} from '../program-name.ts';
@@ -89,7 +90,7 @@ test.each(VERSIONS)(
 test('the nights and the state of 0.7.0 are read whole, and their merges have the same runs and cause', async () => {
   const at = unpackArchive('0.7.0/campaigns-and-state.tar');
   expect(readState(at('state'))).toMatchObject(contentsOf(at('state/state.json')));
-  expect(readLastBuild(at('state'))).toMatchObject(contentsOf(at('state/functions.json')));
+  expect(readKeptBuilds(at('state'))).toEqual([]);
   expect(readStoredPlans(at('state'))).toMatchObject(jsonIn(at('state/plans.json')).plans);
   for (const [night, status, verdict] of [
     ['night-1', 0, 'PASSED  2 runs'],

@@ -6,7 +6,7 @@ import {setTimeout as sleepMs} from 'node:timers/promises';
 import {InputError} from '../../base/input-error.ts';
 import type {CampaignReport, ReportedCause, Trust} from '../../reports/campaign/campaign-report.ts';
 import {CauseThreads} from '../../runs/causes/cause-threads.ts';
-import {isOverdrawn, searchFirst, type Turns} from '../../runs/causes/search-first.ts';
+import type {Turns} from '../../runs/causes/turns.ts';
 import {type BlocksOptions, jobPool} from '../../runs/jobs/run-jobs.ts';
 import type {LocalFiles} from '../../runs/local-files.ts';
 import type {ClaimedFolder} from '../../runs/output/claim-folder.ts';
@@ -16,6 +16,7 @@ import type {ResultLine} from '../../runs/output/result-line.ts';
 import {writeReports} from '../../runs/output/write-reports.ts';
 import type {PlannedQueue} from '../../runs/queue.ts';
 import type {CampaignResults} from '../../runs/results/campaign-results.ts';
+import {isOverdrawn, turnsOf} from '../../runs/schedule/policy.ts';
 import type {RunKey} from '../../runs/spec.ts';
 import {nightsBefore} from '../../runs/state/state.ts';
 import type {Stopper} from '../../runs/stopper.ts';
@@ -107,7 +108,7 @@ export class Coordinator {
       onFinish: ({kind}) => {
         this.isChanged = true;
         if (kind === 'explain' || kind === 'show') this.due.report = 0;
-        if (kind === 'compare') this.checkLimits();
+        if (kind === 'compare' || kind === 'date') this.checkLimits();
         this.share();
       },
     });
@@ -224,7 +225,7 @@ export class Coordinator {
     // Workers make the runs, so the threads of this machine take no time from them.
     if (openQueue !== undefined) return {explains: Number.isFinite(limitSeconds)};
     const promised = addSpent({all: 0, start: 0, ...threads.seconds({isPromised: true})}, file.spent);
-    return searchFirst({
+    return turnsOf({
       threadCount,
       limitSeconds,
       secondsLeft: stopper.secondsLeft,
@@ -255,7 +256,8 @@ export class Coordinator {
     const sharesThreads = openQueue === undefined && !this.areRunsOver;
     if (sharesThreads && spent !== undefined && isOverdrawn(spent, this.limitSeconds, threadCount))
       this.threads.abandon();
-    if (results.failingCount >= this.file.spec.limits.stopAfter) stopper.stopRuns('--stop-after');
+    if (results.failingCount >= (this.file.spec.limits.stopAfter ?? Number.POSITIVE_INFINITY))
+      stopper.stopRuns('--stop-after');
     const isLast = stopper.secondsLeft < Math.min(NO_RUNS_SECONDS, this.limitSeconds / 10);
     if (isLast && results.expectsFailures) stopper.stopRuns('--time');
   }
@@ -302,9 +304,12 @@ export class Coordinator {
     if (hasReplayed) log.replays(replays);
     this.isReplayed ||= hasReplayed;
     // With a baseline, a cause is told when it is found, and again with its verdict.
-    const keyOf = ({name, comparison}: ReportedCause): string =>
-      comparison === undefined || comparison.isUnfinished === true ? name : `${name} ${comparison.verdict}`;
-    const news = report.causes.filter((cause) => cause.status !== 'resolved' && !this.told.has(keyOf(cause)));
+    const keyOf = ({name, comparison, regression}: ReportedCause): string => {
+      if (regression !== undefined) return `${name} regression`;
+      return comparison === undefined || comparison.isUnfinished === true ? name : `${name} ${comparison.verdict}`;
+    };
+    const isNews = (cause: ReportedCause): boolean => cause.status !== 'resolved' && cause.isUnseen !== true;
+    const news = report.causes.filter((cause) => isNews(cause) && !this.told.has(keyOf(cause)));
     for (const cause of news) {
       this.told.add(keyOf(cause));
       log.cause(cause, report);

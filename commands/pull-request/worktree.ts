@@ -11,8 +11,8 @@ import {reasonOf} from '../../base/host/file-failure.ts';
 import {askGit, git, withoutRepository} from '../../base/host/git.ts';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
+import {type BuildFiles, copyBuild} from '../../runs/baseline/build-copies.ts';
 import type {Change} from './change.ts';
-import {type BuildFiles, copyBuild} from './kept-builds.ts';
 
 export interface BuildCommand {
   /** A line of the shell. */

@@ -16,7 +16,30 @@ export type Outcome = 'passed' | 'failed' | 'not-enough' | 'interrupted' | 'unde
 export type CauseStatus = 'new' | 'open' | 'resolved' | 'accepted';
 
 /** Which causes fail the job. Without a baseline, `new` means that no earlier night had them. */
-export type FailOn = 'any' | 'new' | 'undecided';
+export type FailOn = 'any' | 'new' | 'undecided' | 'regression';
+
+export interface FailRules {
+  /** With `new` and `regression`, other open causes are no failure in JUnit and in annotations. */
+  readonly failOn: FailOn;
+  /** Causes that no earlier night had also fail if they are at least this severe. */
+  readonly failOnSeverity?: Severity | undefined;
+}
+
+interface NamedBuild {
+  readonly version: string;
+  readonly sha256: string;
+  readonly commit?: string | undefined;
+}
+
+export interface ReportedRegression {
+  /** The last build that lacks it, and the first one that has it. */
+  readonly without: NamedBuild;
+  readonly first: NamedBuild;
+  /** Those that differ between the two, and that its reproduction executes. */
+  readonly functions: readonly string[];
+  /** With the build that lacks it. */
+  readonly comparison?: BaselineComparison | undefined;
+}
 
 /** A failed run on the baseline: with its own seed, or with equally many new futures on both builds. */
 export interface BaselineComparison {
@@ -106,6 +129,14 @@ export interface ReportedCause extends Named, Lead {
   readonly isDifference?: boolean | undefined;
   /** Present if the campaign has a baseline, unless the cause is accepted or resolved. */
   readonly comparison?: BaselineComparison | undefined;
+  /** An earlier build lacks it. It stays one until it is resolved or accepted. */
+  readonly regression?: ReportedRegression | undefined;
+  /** Of any other cause that no earlier night had: does an earlier build have it? Absent: there is none to try. */
+  readonly age?:
+    | {readonly verdict: 'old' | 'undecided'; readonly comparison?: BaselineComparison | undefined}
+    | undefined;
+  /** No run had it tonight, and it is not shown to be fixed. */
+  readonly isUnseen?: boolean | undefined;
   /** If an experiment has found it. */
   readonly experiment?: ExperimentComment | undefined;
   /** Of a data race: the later access and the earlier one, with their innermost frames. */
@@ -182,15 +213,6 @@ export interface Night {
 export interface CoveredFunctions {
   readonly count: number;
   readonly neverRan: readonly string[];
-}
-
-/** What has changed since the last build of the state. */
-export interface Aim {
-  /** The name of that build. */
-  readonly since: string;
-  readonly functions: readonly string[];
-  /** Of the work, for experiments and stalls in them, as long as experiments are left. */
-  readonly percent: number;
 }
 
 /** Of the Go functions of etcd, raft and bbolt, without generated code. */
@@ -272,6 +294,8 @@ export interface Trust {
       }
     | undefined;
   readonly experiments?: ExperimentsSummary | undefined;
+  /** Of a night on a binary: the scenarios that wait for a later night. */
+  readonly waiting?: readonly string[] | undefined;
   /** Of --min-runs. */
   readonly runsMin?: number | undefined;
   /** Small cases of earlier nights. Those that neither pass nor fail could not be replayed. */
@@ -297,7 +321,6 @@ export interface Trust {
   readonly coverage?: Coverage | undefined;
   /** Of a night on a binary. */
   readonly branches?: readonly BranchesOfPackage[] | undefined;
-  readonly aim?: Aim | undefined;
   /** RPCs and fields of requests that the binary has, and that etcdsim does not know; absent: none. */
   readonly untestedApi?: readonly string[] | undefined;
   /** Why the search has run without etcd's Go client, and so without TLS. It is also one of the warnings. */
@@ -348,12 +371,14 @@ export interface ChangeSummary {
   readonly differences: readonly ChangedBehaviour[];
 }
 
-export interface CampaignReport {
+export interface CampaignReport extends FailRules {
   readonly outcome: Outcome;
   /** The first line after its first word. Absent: it is made from the other fields. */
   readonly reason?: string | undefined;
-  /** With `new`, open causes are no failure in JUnit and in annotations. */
-  readonly failOn: FailOn;
+  /** Present in a night on a binary. `isComparable`: its state has an earlier build, or this very one. */
+  readonly past?: {readonly isComparable: boolean} | undefined;
+  /** The value of --stop-after, if that has ended the search. */
+  readonly stoppedAfter?: number | undefined;
   /** The build before the change, and the Go functions that differ from it. */
   readonly baseline?:
     | {

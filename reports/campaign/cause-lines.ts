@@ -5,6 +5,7 @@ import {groupBy} from '../../base/group-by.ts';
 import {counted} from '../format.ts';
 import {requestText, whereText} from '../story/lead-text.ts';
 import {clipped, WIDTH, wrapped} from '../wrap.ts';
+import {regressionText} from './age-words.ts';
 import type {CampaignReport, ReportedCause} from './campaign-report.ts';
 import {dotted, factsText, labelText, notesText, rateText, smallText} from './cause-words.ts';
 import {logCommand} from './log-line.ts';
@@ -54,11 +55,15 @@ function entriesOf(causes: readonly ReportedCause[], report: CampaignReport, fol
     const lead = [hasPlace ? `In ${whereText(cause)}` : '', requestText(cause)].filter(Boolean);
     return {
       title: `${head}${clipped(cause.title, titleWidth).padEnd(titleWidth)}${rateText(cause, report).padStart(rateWidth)}`,
-      facts: [...wrapped(factsText(cause, report), indent), ...lead.map((line) => clipped(indent + line, WIDTH))],
+      facts: [
+        ...(cause.regression ? wrapped(regressionText(cause), indent) : []),
+        ...wrapped(factsText(cause, report), indent),
+        ...lead.map((line) => clipped(indent + line, WIDTH)),
+      ],
       command: commandLines(cause, indent),
       notes: [...(notes === '' ? [] : wrapped(notes, indent)), ...baselinePageLines(cause.bothBuilds, folder, indent)],
       // What the baseline has shown is why the job fails.
-      needsNotes: cause.comparison !== undefined && at === 0,
+      needsNotes: (cause.comparison ?? cause.regression) !== undefined && at === 0,
     };
   });
 }

@@ -7,6 +7,7 @@ import {acceptLine, comparisonText} from '../baseline/baseline-words.ts';
 import {bugLabel, counted, grouped, listed, reproductionTitle} from '../format.ts';
 import {REPORT_PRIVATELY, REPORT_VULNERABILITY} from '../story/cause-text.ts';
 import {requestText, whereText} from '../story/lead-text.ts';
+import {ageText, regressionText} from './age-words.ts';
 import type {CampaignReport, Night, ReportedCause} from './campaign-report.ts';
 import {isActive} from './failing.ts';
 import {nameText} from './named.ts';
@@ -44,6 +45,7 @@ function bugText({ids, title, fixedIn}: NonNullable<ReportedCause['knownBug']>, 
 
 /** '7 of 803 runs', of the scenarios in which it has occurred. */
 export function rateText(cause: ReportedCause, report: CampaignReport): string {
+  if (cause.isUnseen === true) return 'not seen tonight';
   if (cause.scenarios.length === 0) return cause.status === 'resolved' ? 'replay passes' : 'still reproduces';
   const all = cause.scenarios.reduce((sum, row) => sum + allRunsOf(row, report), 0);
   return `${grouped(runCountOf(cause))} of ${counted(all, 'run')}`;
@@ -88,7 +90,7 @@ function ownBuilds({releases}: ReportedCause, builds: readonly string[] = []): r
 
 /** 'etcd 3.4.20', or the first and the last of several builds: 'builds 8e9129811 to 03fc21d77'. */
 export function buildsText(cause: ReportedCause, report: CampaignReport): string {
-  const tonight = cause.status === 'resolved' ? [] : [report.builds ?? report.releases];
+  const tonight = cause.status === 'resolved' || cause.isUnseen === true ? [] : [report.builds ?? report.releases];
   const tested = [...nightsWith(cause, report).map(({builds}) => builds), ...tonight];
   const seen = [...new Set(tested.flatMap((builds) => ownBuilds(cause, builds)))];
   const all = seen.length > 0 ? seen : (cause.releases ?? []);
@@ -133,7 +135,7 @@ const symptomsText = ({symptoms = []}: ReportedCause): string | false =>
 export function notesText(cause: ReportedCause): string {
   const {experiment, comparison, detail, isReal, isDifference} = cause;
   return sentences(
-    experiment?.text ?? (comparison && comparisonText(comparison)),
+    experiment?.text ?? (comparison ? comparisonText(comparison) : ageText(cause)),
     detail,
     symptomsText(cause),
     isPrivate(cause) && (cause.severity === 'security' ? REPORT_VULNERABILITY : REPORT_PRIVATELY),
@@ -141,7 +143,7 @@ export function notesText(cause: ReportedCause): string {
       ['new', 'open'].includes(tagOf(cause)) &&
       'The run was in real time, so it cannot be replayed and explained',
     isDifference === true &&
-      comparison?.verdict === 'new' &&
+      (comparison?.verdict === 'new' || cause.regression !== undefined) &&
       `If that is intended, accept it with the line '${acceptLine(nameText(cause))}'`,
   );
 }
@@ -156,7 +158,12 @@ export const foldedText = (cause: ReportedCause): string =>
 
 /** 'Severity: data. In server, handled by … Request: …' */
 const leadText = (cause: ReportedCause): string =>
-  sentences(`Severity: ${cause.severity}`, cause.component && `In ${whereText(cause)}`, requestText(cause));
+  sentences(
+    `Severity: ${cause.severity}`,
+    regressionText(cause),
+    cause.component && `In ${whereText(cause)}`,
+    requestText(cause),
+  );
 
 /** All that is known about a cause, for outputs that cannot fold. */
 export const causeText = (cause: ReportedCause, report: CampaignReport): string =>

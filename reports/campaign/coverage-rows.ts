@@ -3,7 +3,6 @@
 import {groupBy} from '../../base/group-by.ts';
 import {counted, grouped} from '../format.ts';
 import type {
-  Aim,
   BranchesOfPackage,
   CampaignReport,
   ChangedLines,
@@ -23,11 +22,6 @@ const executed = ({count, neverRan}: CoveredFunctions): string =>
 function someOf(names: readonly string[]): string {
   const more = names.length > NAMES_SHOWN ? ` and ${grouped(names.length - NAMES_SHOWN)} more` : '';
   return `${names.slice(0, NAMES_SHOWN).join(', ')}${more}`;
-}
-
-export function aimText({since, functions, percent}: Aim): string {
-  const share = percent === 0 ? 'only by the choice of scenarios' : `with ${percent} % of the work`;
-  return `${counted(functions.length, 'function')} changed since etcd ${since}, ${share}: ${someOf(functions)}`;
 }
 
 /** A pass says nothing about a changed function that never ran, so the terminal and the job summary have this line. */

@@ -1,7 +1,10 @@
 // reports/campaign/failing.ts: which causes decide the exit code of a campaign.
-import type {CampaignReport, ReportedCause} from './campaign-report.ts';
+import {rankOfSeverity} from '../../history/findings/severities.ts';
+import type {FailRules, ReportedCause} from './campaign-report.ts';
 
-type Judged = Pick<ReportedCause, 'status' | 'comparison' | 'isDifference'>;
+type Judged = Pick<ReportedCause, 'status' | 'comparison' | 'isDifference' | 'severity'> & {
+  readonly regression?: unknown;
+};
 
 /** Is it there, and not accepted? */
 export const isActive = ({status}: Pick<ReportedCause, 'status'>): boolean => status === 'new' || status === 'open';
@@ -9,12 +12,16 @@ export const isActive = ({status}: Pick<ReportedCause, 'status'>): boolean => st
 /** Is it there, and do its runs count as failed? */
 export const isViolation = (cause: Judged): boolean => isActive(cause) && cause.isDifference !== true;
 
+export const isRegression = (cause: Judged): boolean => isActive(cause) && cause.regression !== undefined;
+
 /** Does the campaign fail because of it? */
-export function isFailing(
-  {status, comparison, isDifference}: Judged,
-  {failOn}: Pick<CampaignReport, 'failOn'>,
-): boolean {
-  if (!isActive({status})) return false;
+export function isFailing(cause: Judged, {failOn, failOnSeverity}: FailRules): boolean {
+  const {status, comparison, isDifference, severity} = cause;
+  if (!isActive(cause)) return false;
+  if (failOn === 'regression') {
+    const isSevere = failOnSeverity !== undefined && rankOfSeverity(severity) <= rankOfSeverity(failOnSeverity);
+    return isRegression(cause) || (isViolation(cause) && status === 'new' && isSevere);
+  }
   if (comparison === undefined) return isDifference !== true && (status === 'new' || failOn === 'any');
   const {verdict} = comparison;
   return verdict === 'new' || verdict === failOn || (failOn === 'any' && isDifference !== true);

@@ -17,6 +17,7 @@ import {triedLines} from '../baseline/experiment-words.ts';
 import {grouped} from '../format.ts';
 import {requestText, stackLines, whereText} from '../story/lead-text.ts';
 import {clipped, WIDTH} from '../wrap.ts';
+import {regressionText} from './age-words.ts';
 import type {CampaignReport, ReportedCause} from './campaign-report.ts';
 import {furtherText} from './cause-lines.ts';
 import {
@@ -87,7 +88,7 @@ function causeParts(report: CampaignReport): string[] {
     tableRow([
       statusWord(cause, report),
       cause.severity,
-      `<b>${text(cause.title)}</b><br>${text(dotted(whereText(cause), labelText(cause)))}`,
+      `<b>${text(cause.title)}</b><br>${text(dotted(regressionText(cause), whereText(cause), labelText(cause)))}`,
       rateText(cause, report),
       [nightsText(cause, report), buildsText(cause, report)].filter(Boolean).map(text).join('<br>'),
     ]),
@@ -168,8 +169,8 @@ function missedLines({trust}: CampaignReport): string {
   return foldedList('Changed lines that never ran', missedRanges(trust.changedLines?.lines ?? []).map(missedText));
 }
 
-function experimentLines({trust: {aim, experiments}}: CampaignReport): string {
-  return experiments === undefined || aim !== undefined
+function experimentLines({past, trust: {experiments}}: CampaignReport): string {
+  return experiments === undefined || past !== undefined
     ? ''
     : foldedList('Experiments at the changed lines', triedLines(experiments));
 }

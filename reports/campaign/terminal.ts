@@ -102,9 +102,9 @@ function costLines({cost, outcome}: CampaignReport, folder: string): string[] {
   return [`  cost: ${costText(cost)}`, ...rows, ...(last === '' ? [] : [`    ${last}`])];
 }
 
-/** After a failure, the reader wants that and no table. Without a baseline, it would have all lines of a day's changed functions. */
-function experimentLines({outcome, trust: {aim, experiments}}: CampaignReport): string[] {
-  const all = experiments === undefined || outcome === 'failed' || aim !== undefined ? [] : triedLines(experiments);
+/** After a failure, the reader wants that and no table. In a night, it would have all lines of a day's changed functions. */
+function experimentLines({outcome, past, trust: {experiments}}: CampaignReport): string[] {
+  const all = experiments === undefined || outcome === 'failed' || past !== undefined ? [] : triedLines(experiments);
   const more = all.length > TRIED_SHOWN ? [`and ${grouped(all.length - TRIED_SHOWN)} more: see the report`] : [];
   return all.length === 0
     ? []

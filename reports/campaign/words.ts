@@ -9,17 +9,10 @@ import {costText, costWarningText} from '../baseline/cost-words.ts';
 import {differentialRows} from '../baseline/differential-words.ts';
 import {endText, experimentRows} from '../baseline/experiment-words.ts';
 import {counted, grouped, someOf} from '../format.ts';
+import {nightText, undatedIn} from './age-words.ts';
 import type {CampaignReport, Outcome, ReportedCause, ReportedScenario} from './campaign-report.ts';
-import {
-  aimText,
-  branchRow,
-  changedLineRows,
-  changedText,
-  metPairsRow,
-  packageLines,
-  situationRow,
-} from './coverage-rows.ts';
-import {isActive, isViolation} from './failing.ts';
+import {branchRow, changedLineRows, changedText, metPairsRow, packageLines, situationRow} from './coverage-rows.ts';
+import {isActive, isRegression, isViolation} from './failing.ts';
 import {nameText} from './named.ts';
 import {spentText, timeAdvice} from './spent-time.ts';
 import type {TrustRow} from './trust-row.ts';
@@ -52,8 +45,8 @@ export const hasReachedChange = ({trust, differential}: CampaignReport): boolean
   trust.experiments?.lines.some(({actionCount}) => actionCount > 0) === true;
 
 function untestedChange(report: CampaignReport): string[] {
-  const {outcome, change} = report;
-  if (outcome !== 'passed' || change === undefined || hasReachedChange(report)) return [];
+  const {outcome, change, past} = report;
+  if (outcome !== 'passed' || past !== undefined || change === undefined || hasReachedChange(report)) return [];
   if (change.isUnlocated === true) return ['no changed function is known, so your change may be untested'];
   return change.executedCount === 0 ? ['no passing run executed your change'] : [];
 }
@@ -79,10 +72,12 @@ export const reasonText = (report: CampaignReport): string => [outcomeText(repor
 
 /** Whatever the outcome is, they say how many scenarios were not tried. */
 export function remarksOf(report: CampaignReport): string[] {
-  const {scenarios, skipped = [], untested = []} = report;
+  const {scenarios, skipped = [], untested = [], stoppedAfter} = report;
+  const unknownCount = totalOf(report, 'unknownCount');
+  const isReview = report.baseline !== undefined && report.past === undefined;
   const {experiments} = report.trust;
   // A campaign of one build is not expected to finish its experiments, unless they are all that it runs.
-  const isAboutExperiments = report.baseline !== undefined || scenarios.length === 1;
+  const isAboutExperiments = isReview || scenarios.length === 1;
   return [
     ...(report.baseline?.isSameFile === true ? ['both builds are the same file'] : []),
     ...untestedChange(report),
@@ -90,6 +85,8 @@ export function remarksOf(report: CampaignReport): string[] {
     ...remainingCauses(report),
     ...costWarningText(report.cost),
     ...idleText(report),
+    ...(report.outcome === 'passed' && unknownCount > 0 ? [`${counted(unknownCount, 'run')} without a verdict`] : []),
+    ...(stoppedAfter === undefined || isReview ? [] : [`stopped early by --stop-after ${stoppedAfter}`]),
     ...(untested.length === 0 ? [] : [`not tested: ${fewOf(untested.map(({scenario}) => listedName(scenario)))}`]),
     ...(skipped.length === 0 ? [] : [`${counted(skipped.length, 'scenario')} skipped`]),
     ...nextStep(report),
@@ -111,9 +108,11 @@ function idleText(report: CampaignReport): string[] {
 
 /** What need not fail the job, but must not pass silently. */
 function remainingCauses(report: CampaignReport): string[] {
-  const undecided = withVerdict(report, 'undecided').map(nameText);
+  const undecided = [...withVerdict(report, 'undecided'), ...undatedIn(report)].map(nameText);
   const oldCount = withVerdict(report, 'old').length;
-  const differences = report.causes.filter((one) => isActive(one) && one.isDifference && !one.comparison);
+  const differences = report.causes.filter(
+    (one) => isActive(one) && one.isDifference && !one.comparison && !one.regression,
+  );
   const changeCount = report.change?.differences.filter(({isAccepted}) => !isAccepted).length ?? 0;
   return [
     undecided.length > 0 && `${undecided.length} undecided: ${fewOf(undecided)}`,
@@ -131,7 +130,8 @@ export function outcomeText(report: CampaignReport): string {
   const isJudged = report.outcome === 'passed' || report.outcome === 'failed';
   if (isJudged && report.cost !== undefined && report.scenarios.every(({scenario}) => scenario === COST))
     return `only costs were compared: ${costText(report.cost)}`;
-  const hasChanged = report.outcome === 'failed' && report.change !== undefined;
+  if (isJudged && (report.failOn === 'regression' || report.causes.some(isRegression))) return nightText(report, runs);
+  const hasChanged = report.outcome === 'failed' && report.change !== undefined && report.past === undefined;
   if (hasChanged || (isJudged && report.causes.some(({comparison}) => comparison !== undefined))) {
     const newCount = withVerdict(report, 'new').length;
     return `${newCount === 0 ? 'no new cause' : counted(newCount, 'new cause')} in ${runs}`;
@@ -204,11 +204,14 @@ export function dayText(date: string, today = date): string {
   return name === undefined ? date : `${Number(day)} ${name}${today.startsWith(year) ? '' : ` ${year}`}`;
 }
 
-const TAGS = ['new', 'undecided', 'open', 'old', 'differs', 'resolved', 'accepted'] as const;
+const TAGS = ['regression', 'new', 'undecided', 'open', 'old', 'differs', 'resolved', 'accepted'] as const;
 
 /** The one word for a cause. A baseline says more about it than earlier nights do. */
-export const tagOf = ({status, comparison, isDifference}: ReportedCause): (typeof TAGS)[number] =>
-  comparison?.verdict ?? (isDifference === true && isActive({status}) ? 'differs' : status);
+export function tagOf(cause: ReportedCause): (typeof TAGS)[number] {
+  const {status, comparison, isDifference} = cause;
+  if (isRegression(cause)) return 'regression';
+  return comparison?.verdict ?? (isDifference === true && isActive(cause) ? 'differs' : status);
+}
 
 /**
  * What has changed comes first. Within a status, the worst come first, then causes that are no known bug, those of
@@ -271,6 +274,7 @@ export function trustRows(report: CampaignReport): TrustRow[] {
     shardRow(report),
     minimumRow(report),
     scenarioRow(report),
+    waitingRow(report),
     skippedRow(report),
     ...untestedRows(report),
     replayRow(report),
@@ -291,13 +295,6 @@ export function trustRows(report: CampaignReport): TrustRow[] {
     ...(report.differential === undefined ? [] : differentialRows(report.differential)),
     ...(report.trust.experiments === undefined ? [] : experimentRows(report.trust.experiments)),
     ...(report.cost?.skipped ?? []).map((text): TrustRow => ({label: 'cost not compared', text, tone: 'warn'})),
-    report.trust.aim && {
-      label: 'focused on',
-      text: aimText(report.trust.aim),
-      tone: 'good',
-      isAlwaysShown: true,
-      items: report.trust.aim.functions,
-    },
     changed !== undefined && {
       label: 'changed functions that were executed',
       text: changed,
@@ -363,6 +360,12 @@ function scenarioRow(report: CampaignReport): TrustRow {
   return counts.length === 0
     ? {label, text: 'none', tone: 'bad'}
     : {label, text: `at least ${grouped(Math.min(...counts))}`, tone: 'good'};
+}
+
+function waitingRow({trust: {waiting = []}}: CampaignReport): TrustRow | undefined {
+  if (waiting.length === 0) return undefined;
+  const label = 'scenarios that wait for a later night';
+  return {label, text: grouped(waiting.length), tone: 'warn', items: waiting, isAlwaysShown: true};
 }
 
 function skippedRow({skipped = []}: CampaignReport): TrustRow | undefined {

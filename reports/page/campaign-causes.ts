@@ -1,6 +1,7 @@
 // reports/page/campaign-causes.ts: the causes on the page of a campaign. Each is one low row, so that ten fit on a screen.
 
 import {listedName} from '../../base/case-path.ts';
+import {regressionText} from '../campaign/age-words.ts';
 import type {CampaignReport, Night, ReportedCause, ReportedSymptom} from '../campaign/campaign-report.ts';
 import {
   buildsText,
@@ -64,6 +65,7 @@ function causeRow(cause: ReportedCause, report: CampaignReport): HTMLElement {
       {class: 'what'},
       h('span', {class: `severity ${severity}`}, severity),
       h('h3', {}, link(page, title)),
+      note(regressionText(cause)),
       h(
         'p',
         {class: 'note'},

@@ -48,7 +48,7 @@ function section(title: string, content: HTMLElement): HTMLElement {
 function header(): HTMLElement {
   const {outcome, date} = report;
   const newCount = report.causes.filter((cause) => tagOf(cause) === 'new').length;
-  const isNews = outcome === 'failed' && date !== undefined && newCount > 0;
+  const isNews = outcome === 'failed' && date !== undefined && newCount > 0 && report.failOn !== 'regression';
   const tone = outcome === 'passed' ? 'good' : outcome === 'failed' ? 'bad' : 'warn';
   const [lead, rest] = isNews
     ? [counted(newCount, 'new cause'), `in ${counted(totalOf(report, 'runCount'), 'run')}`]

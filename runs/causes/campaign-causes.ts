@@ -7,30 +7,29 @@ import {EXPLAIN_SECONDS_MIN} from '../../explain/save-explanation.ts';
 import {selectionOf} from '../../history/counted-findings.ts';
 import {isSeenThrough} from '../../history/findings/independent.ts';
 import {signatureOf} from '../../history/findings/same-failure.ts';
-import {buildsIn} from '../../history/overrides.ts';
-import type {FailOn} from '../../reports/campaign/campaign-report.ts';
+import type {FailRules} from '../../reports/campaign/campaign-report.ts';
 import {isFailing} from '../../reports/campaign/failing.ts';
-import {notCompared} from '../baseline/runs/compare-failure.ts';
-import {Comparisons, decisive, isCompared} from '../comparison/comparisons.ts';
+import {decisive, isCompared} from '../comparison/comparisons.ts';
 import {type PagesOptions, PagesToShow} from '../comparison/pages-to-show.ts';
 import type {Job} from '../jobs/job.ts';
 import type {LocalFiles} from '../local-files.ts';
-import {baselineOf, jobOf, subjectOf} from '../local-files.ts';
+import {jobOf} from '../local-files.ts';
 import type {ResultLine} from '../output/result-line.ts';
 import type {AcceptedFailures} from '../results/accepted-failures.ts';
 import {isWithheld} from '../secrecy/withhold.ts';
-import type {CampaignSpec, RunKey} from '../spec.ts';
+import {type CampaignSpec, isReview, type RunKey} from '../spec.ts';
 import type {Replayed, ReplayTask} from '../state/replay.ts';
-import {replayTasks} from '../state/replay-tasks.ts';
+import {replayTasks, standingCauses} from '../state/replay-tasks.ts';
 import type {State} from '../state/state.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
+import {decisiveAge} from './ages.ts';
 import type {Attribution} from './attribute.ts';
-import {blamedFinding, countedAs, namedFor, nameOfRun, nameWithoutIntermediary} from './culprits.ts';
+import {ComparisonTasks} from './comparison-tasks.ts';
+import {blamedFinding, countedAs, namedFor, nameOfRun, nameWithoutIntermediary, severityOfCause} from './culprits.ts';
 import {isOpen} from './entries.ts';
 import {canContinue, type Explained, Explanations} from './explanations.ts';
 import {FirstLooks} from './first-looks.ts';
 import type {Found, Group, KeptRun, Replay} from './found.ts';
-import {runCountOf} from './found.ts';
 import {
   countIn,
   evidenceOf,
@@ -48,11 +47,11 @@ import {shortNameOf} from './names.ts';
 import {SameBugs} from './same-bugs.ts';
 import {saveCauses} from './save-causes.ts';
 import {saveReplay} from './save-replay.ts';
-import {secondsToExplain, type Turns} from './search-first.ts';
 import type {CauseAnswer, CauseTask, ExplainTask, RunSource} from './tasks.ts';
+import {secondsToExplain, type Turns} from './turns.ts';
 import {ExplanationOrder, partsForReplay} from './worst-first.ts';
 
-export interface CausesOptions extends Pick<PagesOptions, 'changes'> {
+export interface CausesOptions extends Pick<PagesOptions, 'changes'>, FailRules {
   readonly out: string;
   /** The name of the program, for commands. */
   readonly program: string;
@@ -65,7 +64,6 @@ export interface CausesOptions extends Pick<PagesOptions, 'changes'> {
   /** It has the explanations of earlier nights. */
   readonly stateFolder?: string | undefined;
   readonly accepted: AcceptedFailures;
-  readonly failOn: FailOn;
   /** What readFound() returns for the folder of a campaign that is continued, or for each shard. Their experiments and replays are not made again. */
   readonly saved?: readonly (Found | undefined)[] | undefined;
   /** A cause has got its first run. */
@@ -87,7 +85,9 @@ export class CampaignCauses {
   private readonly tried = new WeakSet<KeptRun | Group>();
   private readonly firstLooks: FirstLooks;
   private readonly running = new Map<CauseTask, KeptRun | undefined>();
-  private readonly comparisons = new Comparisons();
+  private readonly comparisons: ComparisonTasks;
+  /** See Found. */
+  private readonly standing: Group[];
   private readonly pages: PagesToShow;
   private readonly toReplay: ReplayTask[];
   /** The open causes that this campaign or its shards should replay. */
@@ -99,7 +99,11 @@ export class CampaignCauses {
   constructor(options: CausesOptions) {
     this.options = options;
     this.explanations = new Explanations(options);
-    this.order = new ExplanationOrder(options.state.causes.map(({name}) => name));
+    this.comparisons = new ComparisonTasks(options, (run) => this.sourceOf(run));
+    const listed = options.state.causes.map(({name}) => name);
+    this.order = new ExplanationOrder(listed, (group) => this.comparisons.ages.isRegression(group));
+    this.standing = standingCauses(options).map(({name, publicBug}) => ({name, publicBug, counts: [], runs: []}));
+    for (const group of this.standing) this.explanations.reuse(group);
     this.sameBugs = new SameBugs(options.state);
     this.firstLooks = new FirstLooks(options, (run) => this.sourceOf(run));
     const saved = (options.saved ?? []).flatMap((one) => one ?? []);
@@ -111,6 +115,7 @@ export class CampaignCauses {
     for (const group of this.causes.values()) {
       const same = groups.filter(({name}) => name === group.name);
       group.comparison = decisive(same.map(({comparison}) => comparison));
+      group.age = decisiveAge(same.map(({age}) => age));
       group.publicBug = same.find(({publicBug}) => publicBug !== undefined)?.publicBug;
     }
     // Only an explanation finds the change of a later release, so a shard without one has named such runs by their finding.
@@ -123,7 +128,7 @@ export class CampaignCauses {
       if (!this.replays.has(replay.name)) this.addReplay(replay, {isQuiet: true});
     this.pages = new PagesToShow(options, {
       isWanted: (group) => this.hasUnacceptedRun(group) && !group.counts.some(({like}) => isWithheld(like.finding)),
-      decidedBy: (group) => this.comparisons.decidedBy(group)?.run,
+      decidedBy: (group) => this.comparisons.ofReview.decidedBy(group)?.run,
       sourceOf: (run) => this.sourceOf(run),
     });
     this.toReplay = replayTasks(options).filter(({name}) => !this.replays.has(name));
@@ -148,9 +153,11 @@ export class CampaignCauses {
     const nights = nightsBefore(state, spec.id);
     const failing = [...this.causes.values()].filter((group) => {
       const {name, comparison} = group;
-      if (!this.hasUnacceptedRun(group) || (spec.baseline !== undefined && !isCompared(group))) return false;
+      if (!this.hasUnacceptedRun(group) || (isReview(spec) && !isCompared(group))) return false;
       const status = isOpen(pastOf([name], nights) ?? pastOf([shortNameOf(name)], nights)) ? 'open' : 'new';
-      return isFailing({status, comparison, isDifference: isOfDifference(group)}, this.options);
+      const regression = this.comparisons.ages.isRegression(group) || undefined;
+      const facts = {regression, isDifference: isOfDifference(group), severity: severityOfCause(group)};
+      return isFailing({status, ...facts, comparison: isReview(spec) ? comparison : undefined}, this.options);
     });
     return new Set(failing.map(countedAs)).size;
   }
@@ -161,6 +168,7 @@ export class CampaignCauses {
       causes: filled(this.causes),
       waiting: filled(this.waiting),
       replays: [...this.replays.values()],
+      ...(this.standing.length > 0 && {standing: this.standing}),
       unreplayed: this.dueReplays.filter((name) => !this.replays.has(name)),
       decided: [...this.decided].map(([key, decision]) => [key, ...decision]),
       ...this.pages.found,
@@ -230,9 +238,11 @@ export class CampaignCauses {
       groupIn(this.causes, task.name).publicBug = answer.bug;
     else if (task.kind === 'relate' && answer?.kind === 'relate' && answer.isSame) {
       if (groupIn(this.causes, task.bug).symptomOf === undefined) groupIn(this.causes, task.name).symptomOf = task.bug;
-    } else if (run !== undefined && task.kind === 'compare') {
-      const failed = answer?.kind === 'none' ? {comparison: notCompared(answer.why)} : undefined;
-      this.comparisons.finish(groupIn(this.causes, task.name), answer?.kind === 'compare' ? answer : failed);
+    } else if (task.kind === 'compare' || task.kind === 'date') {
+      const group = groupIn(this.causes, task.name);
+      this.comparisons.finish(group, answer);
+      // The explanation of the state is that of the old bug with this name.
+      if (group.age?.verdict === 'regression') this.explanations.drop(group);
     } else if (run !== undefined && answer?.kind === 'attribute') {
       removeFrom(groupIn(this.waiting, run.findingName), run);
       this.settle(run, answer);
@@ -252,18 +262,18 @@ export class CampaignCauses {
 
   private get context(): Parameters<typeof keptRunsOf>[1] {
     const {spec, accepted} = this.options;
-    return {plant: spec.plant, accepted, hasBaseline: spec.baseline !== undefined};
+    return {plant: spec.plant, accepted, hasBaseline: isReview(spec)};
   }
 
   /**
-   * Real runs cannot be repeated, and accepted ones need no experiment: their finding names them. So it does with a
-   * baseline, where the comparison is the experiment, unless it is open whether a member or an intermediary has failed.
+   * Real runs cannot be repeated, and accepted ones need no experiment: their finding names them. So it does in a
+   * review, where the comparison is the experiment, unless it is open whether a member or an intermediary has failed.
    */
   private place(run: KeptRun, {isQuiet = false} = {}): void {
-    const {binaries, baseline} = this.options.spec;
-    const isOnlyCompared = baseline !== undefined && (!isSeenThrough(run.finding) || run.twinVerdict === 'old');
+    const {spec} = this.options;
+    const isOnlyCompared = isReview(spec) && (!isSeenThrough(run.finding) || run.twinVerdict === 'old');
     const isNamed =
-      run.isAccepted || isWithheld(run.finding) || binaries.length > 0 || isOnlyCompared || onlyDiffers(run);
+      run.isAccepted || isWithheld(run.finding) || spec.binaries.length > 0 || isOnlyCompared || onlyDiffers(run);
     const decision = this.decided.get(keyOfFailure(run));
     if (decision !== undefined) this.join(decision[0], {...run, hasOther: decision[1]}, {isQuiet: true});
     else if (isNamed) this.join(run.findingName, run, {isQuiet});
@@ -280,8 +290,7 @@ export class CampaignCauses {
     const isFirst = group.counts.length === 0;
     countIn(group, {like: run, count: 1});
     keepIn(group, [run]);
-    // A merge cannot compare, so there the verdicts of the shards stand.
-    if (baselineOf(this.options.spec, this.options.local) !== undefined) this.comparisons.update(group);
+    this.comparisons.update(group);
     if (isFirst && this.replays.get(name)?.result !== 'passes') this.explanations.reuse(group);
     if (isFirst) this.sameBugs.recall(group);
     if (isFirst && !isQuiet) this.options.onCause?.(name);
@@ -303,7 +312,7 @@ export class CampaignCauses {
     // The seed of a small plan draws another plan.
     const job =
       run.replayOf !== undefined && !isCase ? undefined : (this.options.jobOf?.(run) ?? jobOf(spec, run, local ?? {}));
-    const about = spec.baseline === undefined ? undefined : signatureOf(run.finding);
+    const about = spec.baseline === undefined && spec.past === undefined ? undefined : signatureOf(run.finding);
     const again = job && {...job, baseline: undefined};
     const only = selectionOf(run.finding);
     return {
@@ -316,9 +325,9 @@ export class CampaignCauses {
     };
   }
 
-  /** With a baseline, a page waits for the comparison, because nobody reads that of an old cause. */
+  /** In a review, a page waits for the comparison, because nobody reads that of an old cause. */
   private needsPage(group: Group): boolean {
-    return this.hasUnacceptedRun(group) && (this.options.spec.baseline === undefined || this.needsExplanation(group));
+    return this.hasUnacceptedRun(group) && (!isReview(this.options.spec) || this.needsExplanation(group));
   }
 
   private nextSameBug(): [CauseTask, KeptRun] | undefined {
@@ -333,37 +342,18 @@ export class CampaignCauses {
 
   /** After --stop-after, the verdict is certain, and the time is for the explanations. */
   private nextComparison({isQuick}: {readonly isQuick: boolean}): [CauseTask, KeptRun] | undefined {
-    const {spec, local} = this.options;
-    const baseline = baselineOf(spec, local);
-    if (baseline === undefined) return undefined;
-    const groups = [...this.causes.values()].filter((one) => this.hasUnacceptedRun(one));
-    if (groups.length === 0 || this.failingCount >= spec.limits.stopAfter) return undefined;
-    // Those without a verdict come first, and of those, the ones that have failed most often.
-    const orderOf = (a: Group, b: Group): number =>
-      Number(isCompared(a)) - Number(isCompared(b)) ||
-      (b.comparison?.failedCount ?? 1) - (a.comparison?.failedCount ?? 1) ||
-      runCountOf(b.counts) - runCountOf(a.counts);
-    for (const group of groups.sort(orderOf)) {
-      const run = this.comparisons.candidates(group, isQuick).find((one) => this.sourceOf(one) !== undefined);
-      const source = run && this.sourceOf(run);
-      if (run === undefined || source === undefined) continue;
-      const subject =
-        this.comparisons.hasBegun(group) || buildsIn(spec.overrides) === undefined
-          ? undefined
-          : subjectOf(spec, local ?? {});
-      this.comparisons.start(group, run, isQuick);
-      return [
-        {kind: 'compare', run: source, name: group.name, baseline, isQuick, partedUs: run.partedUs, subject},
-        run,
-      ];
-    }
-    return undefined;
+    const {stopAfter = Number.POSITIVE_INFINITY} = this.options.spec.limits;
+    if (isReview(this.options.spec) && this.failingCount >= stopAfter) return undefined;
+    return this.comparisons.next(
+      [...this.causes.values()].filter((one) => this.hasUnacceptedRun(one)),
+      isQuick,
+    );
   }
 
   private needsExplanation(group: Group): boolean {
     const {spec, failOn} = this.options;
     if (group.counts.some(({like}) => isWithheld(like.finding))) return false;
-    if (spec.baseline === undefined) return !isOfDifference(group);
+    if (!isReview(spec)) return !isOfDifference(group) || this.comparisons.ages.isRegression(group);
     return isCompared(group) && (group.comparison?.verdict !== 'old' || failOn === 'any');
   }
 
@@ -397,7 +387,7 @@ export class CampaignCauses {
     turns: Turns,
   ): [CauseTask, KeptRun] | undefined {
     const {program, spec, local} = this.options;
-    const {baseline} = spec;
+    const baseline = isReview(spec) ? spec.baseline : undefined;
     // A merge may lack the binaries.
     if (baseline !== undefined && local === undefined) return undefined;
     const waiting = [...this.causes.values()].filter(
@@ -405,7 +395,7 @@ export class CampaignCauses {
     );
     const isRationed = baseline === undefined && Number.isFinite(secondsLeft);
     for (const {group, rivalCount, begin} of this.order.turnsOf(waiting, turns, isRationed)) {
-      const decided = this.comparisons.decidedBy(group);
+      const decided = this.comparisons.ofReview.decidedBy(group);
       const runs = group.runs.filter((one) => this.sourceOf(one) !== undefined);
       const run = decided?.run ?? this.failedReplayIn(group) ?? runs[0];
       const source = run && this.sourceOf(run);
@@ -418,9 +408,10 @@ export class CampaignCauses {
         name: group.name,
         findingName: run.findingName,
         memberName: nameWithoutIntermediary(run),
-        keepsName: baseline !== undefined,
+        keepsName: baseline !== undefined || this.comparisons.ages.isRegression(group),
       };
-      const known = {reduced: decided?.reduced, changed: baseline?.changed, package: blamedFinding(run).package};
+      const changed = baseline?.changed ?? group.age?.changed;
+      const known = {reduced: decided?.reduced, changed, package: blamedFinding(run).package};
       const out = this.explanations.outFor(group);
       return [{kind: 'explain', run: source, out, program, secondsMax, ...names, ...known}, run];
     }
@@ -429,10 +420,12 @@ export class CampaignCauses {
 
   private awaitsExplanation(group: Group, {expectsCauses = false}: Turns): boolean {
     const {spec} = this.options;
-    const isReady = spec.baseline === undefined ? group.diagnosis !== undefined : !this.comparisons.isRunning(group);
+    const {ofReview, ages} = this.comparisons;
+    const isKnown = group.diagnosis !== undefined || ages.isRegression(group);
+    const isReady = isReview(spec) ? !ofReview.isRunning(group) : isKnown && !ages.isPending(group);
     if (!isReady || this.tried.has(group) || !this.hasUnacceptedRun(group) || !this.needsExplanation(group))
       return false;
-    if (this.sameBugs.isSymptom(group, this.causes)) return false;
+    if (this.sameBugs.isSymptom(group, this.causes) && !ages.isRegression(group)) return false;
     // Only the shard that has replayed it continues it.
     return (
       group.explanation === undefined ||

@@ -5,9 +5,9 @@ import {InputError} from '../../base/input-error.ts';
 import {EXPLAIN_SECONDS_MIN} from '../../explain/save-explanation.ts';
 import type {Stopper} from '../stopper.ts';
 import type {CampaignCauses} from './campaign-causes.ts';
-import type {Purpose, SecondsByPurpose, Turns} from './search-first.ts';
 import type {CauseAnswer, CauseTask} from './tasks.ts';
 import {isLong, startsRealMembers} from './tasks.ts';
+import type {Purpose, SecondsByPurpose, Turns} from './turns.ts';
 
 export interface CauseThreadsOptions {
   readonly threadCount: number;
@@ -27,6 +27,7 @@ const PURPOSES: Readonly<Record<CauseTask['kind'], Purpose>> = {
   recognise: 'causes',
   describe: 'causes',
   compare: 'comparisons',
+  date: 'comparisons',
   show: 'comparisons',
   replay: 'replays',
   relate: 'explanations',

@@ -16,10 +16,6 @@ test('the deliberate defect has its own name', () => {
   const {found} = causes;
   found.causes[0].diagnosis = {plant: 'apply-twice', cure: {kind: 'no-defect'}, certainty: 'proven'};
   const [entry] = entriesOf({...common, id: spec.id, found});
-  const {name, defect} = reportedCause(
-    entry,
-    {...common, found},
-    {date: '2026-12-03', isReal: false, hasBaseline: true},
-  );
+  const {name, defect} = reportedCause(entry, {...common, found}, {date: '2026-12-03', spec});
   expect([name, defect]).toEqual(['stale-read', 'apply-twice']);
 });

@@ -27,10 +27,11 @@ import {RELEASED} from '../../server-core/release/released.ts';
 import {notCompared} from '../baseline/runs/compare-failure.ts';
 import type {AcceptedFailures} from '../results/accepted-failures.ts';
 import {isWithheld} from '../secrecy/withhold.ts';
+import {type CampaignSpec, isReview} from '../spec.ts';
 import {storedSeverityOf} from '../state/state.ts';
 import {blamedFinding, severityOfCause} from './culprits.ts';
 import type {Entry} from './entries.ts';
-import {groupsOf, isDifferenceEntry} from './entries.ts';
+import {groupsOf, isDifferenceEntry, isUndated, regressionOf} from './entries.ts';
 import type {Found, KeptRun} from './found.ts';
 import {runCountOf} from './found.ts';
 import {KEPT_MAX, shortestFirst} from './groups.ts';
@@ -52,7 +53,8 @@ export const inOrder = (releases: Iterable<string>): string[] => [...new Set(rel
 
 const likesOf = (entry: Entry): KeptRun[] => groupsOf(entry).flatMap(({counts}) => counts.map(({like}) => like));
 
-const explanationOf = (entry: Entry) => groupsOf(entry).find(({explanation}) => explanation)?.explanation;
+const explanationOf = (entry: Entry) =>
+  groupsOf(entry).find(({explanation}) => explanation)?.explanation ?? entry.unseen?.explanation;
 
 /** What is known of it from tonight and from earlier nights. */
 export function factsOf(entry: Entry) {
@@ -60,7 +62,7 @@ export function factsOf(entry: Entry) {
   const [first] = own?.runs ?? likesOf(entry);
   const explanation = explanationOf(entry);
   const diagnosis: Pick<Diagnosis, 'cure' | 'certainty'> | undefined =
-    explanation === undefined && earlier?.cure !== undefined && earlier.name === entry.name
+    (explanation === undefined || own === undefined) && earlier?.cure !== undefined && earlier.name === entry.name
       ? {cure: earlier.cure, certainty: earlier.certainty}
       : own?.diagnosis;
   const releases = inOrder(likesOf(entry).flatMap((run) => run.releases));
@@ -160,6 +162,7 @@ function detailOf(entry: Entry, {cure, title}: ReturnType<typeof factsOf>, date:
 function earlyEndOf(entry: Entry, {endedBy}: Found): string {
   const isWanted =
     isActive(entry) &&
+    entry.unseen === undefined &&
     !isDifferenceEntry(entry) &&
     entry.own?.comparison?.verdict !== 'old' &&
     !likesOf(entry).some(({finding}) => isWithheld(finding));
@@ -178,12 +181,38 @@ function comparisonOf({own}: Entry, {endedBy}: Found): BaselineComparison {
   return {...(comparison ?? notCompared(why)), why, isUnfinished: true};
 }
 
+/** If the only build of the state is tonight's, each cause is as old as that. */
+function ageOf(entry: Entry, spec: CampaignSpec): ReportedCause['age'] {
+  if (isUndated(entry, spec)) return {verdict: 'undecided', comparison: entry.own?.age?.comparison};
+  const isOld = entry.own?.age?.verdict === 'old' || spec.past?.change === 'none';
+  return entry.status === 'new' && !isDifferenceEntry(entry) && isOld ? {verdict: 'old'} : undefined;
+}
+
+/** What other builds say about it. */
+function comparedOf(
+  entry: Entry,
+  found: Found,
+  spec: CampaignSpec,
+): Pick<ReportedCause, 'comparison' | 'regression' | 'age' | 'bothBuilds'> {
+  const {name} = entry;
+  const comparison = isReview(spec) && isActive(entry) ? comparisonOf(entry, found) : undefined;
+  const regression = regressionOf(entry, spec.past?.build);
+  const mayBeNew = regression !== undefined || (comparison !== undefined && comparison.verdict !== 'old');
+  return {
+    comparison,
+    regression,
+    age: regression === undefined ? ageOf(entry, spec) : undefined,
+    ...(mayBeNew && found.shown?.includes(name) === true && {bothBuilds: baselinePagePath(printedNameOf(name))}),
+  };
+}
+
 export function reportedCause(
   entry: Entry,
   {out, program, found, accepted: list}: Place & {readonly found: Found; readonly accepted: AcceptedFailures},
-  {date, isReal, hasBaseline}: {readonly date: string; readonly isReal: boolean; readonly hasBaseline: boolean},
+  {date, spec}: {readonly date: string; readonly spec: CampaignSpec},
 ): ReportedCause {
   const {name, status, past, accepted, inDoubt} = entry;
+  const isReal = spec.binaries.length > 0;
   const facts = factsOf(entry);
   const explanation = explanationOf(entry);
   const groups = groupsOf(entry);
@@ -198,8 +227,8 @@ export function reportedCause(
   const encrypted = kept.find((one) => one.encrypted !== undefined)?.encrypted;
   const [first] = runs;
   const isDifference = isDifferenceEntry(entry);
-  const comparison = hasBaseline && isActive(entry) ? comparisonOf(entry, found) : undefined;
-  const isShown = comparison !== undefined && comparison.verdict !== 'old' && found.shown?.includes(name) === true;
+  const compared = comparedOf(entry, found, spec);
+  const {comparison} = compared;
   const experiment = first?.experiment ?? comparison?.experiment;
   const small = explanation && `${explanation.folder}/small.json`;
   const firstPage = groups.find((one) => one.firstPage !== undefined)?.firstPage;
@@ -214,7 +243,7 @@ export function reportedCause(
   const isSmall = replayed === small || replayed === ofReplay;
   const {faults, operations, steps, requests} = (isSmall ? explanation : undefined) ?? {};
   const {cure, releases} = facts;
-  const publicBug = entry.own?.publicBug;
+  const publicBug = (entry.own ?? entry.unseen)?.publicBug;
   const intermediary = likesOf(entry).map(blamedFinding)[0]?.program;
   return {
     ...reportedNames(name),
@@ -239,10 +268,10 @@ export function reportedCause(
     certainty: publicBug === undefined ? facts.certainty : 'proven',
     isExplained: explanation !== undefined || status === 'resolved',
     ...(isDifference ? {isDifference} : {}),
-    comparison,
+    ...compared,
+    ...(entry.unseen && {isUnseen: true}),
     ...(experiment && {experiment}),
     ...(first?.finding.accesses && {accesses: first.finding.accesses}),
-    ...(isShown && {bothBuilds: baselinePagePath(printedNameOf(name))}),
     isReal,
     scenarios,
     firstSeen: past?.firstSeen ?? date,

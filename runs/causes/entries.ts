@@ -1,7 +1,10 @@
 // runs/causes/entries.ts: one entry for each cause of a night, with what earlier nights say about it. The report and the state are made from these.
 // Guarantee: a run without an experiment can be listed with a cause that it resembles, but a bug's number never accepts it.
+
 import type {CauseStatus} from '../../reports/campaign/campaign-report.ts';
+import type {BuildName} from '../baseline/change/change.ts';
 import type {AcceptedFailures} from '../results/accepted-failures.ts';
+import type {CampaignSpec} from '../spec.ts';
 import type {EarlierCause, Past, State} from '../state/state.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
 import type {Alike, Found, Group, Replay} from './found.ts';
@@ -15,6 +18,8 @@ export interface Entry {
   readonly own: Group | undefined;
   /** Runs that look like its runs, and have had no experiment with a result. */
   readonly resembling: readonly Group[];
+  /** In place of both, if no run had it tonight and it is not shown to be fixed. It has the explanation of the state. */
+  readonly unseen?: Group | undefined;
   readonly earlier: EarlierCause | undefined;
   readonly past: Past | undefined;
   readonly status: CauseStatus;
@@ -24,12 +29,16 @@ export interface Entry {
   readonly inDoubt: readonly Alike[];
 }
 
+type Regression = NonNullable<EarlierCause['regression']>;
+
 export interface Evidence {
   readonly id: string;
   readonly found: Found;
   readonly state: State;
   readonly accepted: AcceptedFailures;
 }
+
+const NO_RUNS = {own: undefined, resembling: [], accepted: [], inDoubt: []} as const;
 
 export const groupsOf = ({own, resembling}: Pick<Entry, 'own' | 'resembling'>): Group[] => [
   ...(own === undefined ? [] : [own]),
@@ -38,7 +47,31 @@ export const groupsOf = ({own, resembling}: Pick<Entry, 'own' | 'resembling'>): 
 
 export const isDifferenceEntry = ({own}: Pick<Entry, 'own'>): boolean => own !== undefined && isOfDifference(own);
 
-/** Those that this night has found or resolved. */
+/** Tonight's, or that of an earlier night if the cause has not been resolved since. */
+export function regressionOf(
+  {own, earlier, past, status}: Entry,
+  tonight: BuildName | undefined,
+): Regression | undefined {
+  if (status === 'accepted' || status === 'resolved') return undefined;
+  const {verdict, without, first = tonight, executed = [], comparison} = own?.age ?? {};
+  const found =
+    verdict === 'regression' && without && first ? {without, first, functions: executed, comparison} : undefined;
+  const regression = (isOpen(past) ? earlier?.regression : undefined) ?? found;
+  // Its minimal reproduction executes fewer of them.
+  return regression && {...regression, functions: own?.explanation?.changed ?? regression.functions};
+}
+
+/** Could an earlier build still show that it is a regression? */
+export function isUndated(entry: Entry, {past: night}: Pick<CampaignSpec, 'past'>): boolean {
+  const {own, earlier, past, status} = entry;
+  if (night === undefined || night.earlier.length === 0 || !['new', 'open'].includes(status)) return false;
+  if (regressionOf(entry, night.build) !== undefined || own?.age?.verdict === 'old') return false;
+  // No night keeps a difference from the model as a cause, so only a comparison says that it is new.
+  if (isDifferenceEntry(entry)) return own?.age !== undefined;
+  return !isOpen(past) || earlier?.isUndated === true;
+}
+
+/** Those that this night has found or resolved, and those that stand from earlier nights. */
 export function entriesOf(evidence: Evidence): Entry[] {
   const {found, state, id} = evidence;
   const nights = nightsBefore(state, id);
@@ -85,10 +118,17 @@ export function entriesOf(evidence: Evidence): Entry[] {
     !entries.some((one) => namesOf(one).includes(name)) && replayOf(found, name)?.result === 'passes';
   const resolved = open.filter(isResolved).map((earlier): Entry => {
     const {name, formerNames} = earlier;
-    const none = {own: undefined, resembling: [], accepted: [], inDoubt: []};
-    return {...none, name, formerNames, earlier, past: pastOf(namesOf(earlier), nights), status: 'resolved'};
+    return {...NO_RUNS, name, formerNames, earlier, past: pastOf(namesOf(earlier), nights), status: 'resolved'};
   });
-  return [...entries, ...resolved];
+  const listed = [...entries, ...resolved].flatMap(namesOf);
+  const standing = open.flatMap((earlier): Entry[] => {
+    const {name, formerNames, publicBug} = earlier;
+    const unseen = found.standing?.find((one) => one.name === name);
+    if (unseen === undefined || listed.includes(name)) return [];
+    const status = evidence.accepted.hasCause(name, publicBug) ? 'accepted' : 'open';
+    return [{...NO_RUNS, name, formerNames, unseen, earlier, past: pastOf(namesOf(earlier), nights), status}];
+  });
+  return [...entries, ...resolved, ...standing];
 }
 
 export const namesOf = ({name, formerNames}: Pick<Entry, 'name' | 'formerNames'>): string[] => [name, ...formerNames];

@@ -9,7 +9,7 @@ import {engineOf} from '../../history/engine.ts';
 import {buildsIn} from '../../history/overrides.ts';
 import type {Story} from '../../reports/story/story.ts';
 import {copyMoved, movedExplanation, type NewPath} from '../output/moved-paths.ts';
-import type {CampaignSpec} from '../spec.ts';
+import {type CampaignSpec, isReview} from '../spec.ts';
 import type {State} from '../state/state.ts';
 import {type Group, type KeptRun, pathInside, type SavedExplanation, type SmallCase} from './found.ts';
 import {nameOfCure, printedNameOf} from './names.ts';
@@ -51,6 +51,7 @@ export interface Explained {
   readonly lines: readonly string[];
   readonly small: SmallCase;
   readonly binary?: SavedExplanation['binary'];
+  readonly changed?: SavedExplanation['changed'];
 }
 
 export class Explanations {
@@ -60,11 +61,11 @@ export class Explanations {
     this.campaign = campaign;
   }
 
-  /** Gives a cause the explanation that the state has for it. With a baseline, an explanation is about the change, so none fits. */
+  /** Gives a cause the explanation that the state has for it. In a review, an explanation is about the change, so none fits. */
   reuse(group: Group): void {
     const {out, spec, state, stateFolder} = this.campaign;
     const earlier = state.causes.find(({name}) => name === group.name);
-    if (group.explanation !== undefined || spec.baseline !== undefined) return;
+    if (group.explanation !== undefined || isReview(spec)) return;
     if (earlier?.explanation === undefined || stateFolder === undefined) return;
     // The model and a binary can break one rule for different reasons.
     if (earlier.small?.isReal !== (engineOf(spec).program === 'binary')) return;
@@ -122,7 +123,7 @@ export class Explanations {
 }
 
 function savedOf(
-  {diagnosis, folder, story, eventCount, isCutShort, lines, binary}: Explained,
+  {diagnosis, folder, story, eventCount, isCutShort, lines, binary, changed}: Explained,
   out: string,
   spec: CampaignSpec,
 ): SavedExplanation {
@@ -139,6 +140,7 @@ function savedOf(
     events: eventCount,
     bugsOnModel: diagnosis.bugsOnModel,
     binary,
+    changed,
     isCutShort,
     triedIn: spec.id,
     programs: programsOf(spec),

@@ -10,6 +10,7 @@ import type {Diagnosis} from '../../explain/cause/failure.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {SEVERITIES} from '../../history/findings/severities.ts';
 import {placeCodeSchema, situationPartSchema} from '../../history/situation-schema.ts';
+import {BUILD_NAME} from '../baseline/change/change.ts';
 import {NAME_PATTERN} from './names.ts';
 
 const FORMAT = {format: 'etcdsim-causes', formatVersion: 1} as const;
@@ -95,6 +96,8 @@ export const explanationSchema = z.object({
   requests: count.optional(),
   /** See ExplainedDiagnosis. */
   bugsOnModel: z.array(z.string()).readonly().optional(),
+  /** Of a regression: the changed functions that the reproduction executes. */
+  changed: z.array(z.string()).optional(),
   /** Of its story. */
   events: count.optional(),
   /** A limit has ended its search, so the reproduction may not be minimal. */
@@ -134,6 +137,8 @@ export const smallCaseSchema = z.object({
   /** Of its finding, which can be another one than that of the original run. */
   symptom: z.string(),
   isReal: z.boolean(),
+  /** Of a difference from the model, which fails a run only if it is selected. */
+  difference: z.string().optional(),
   /** False: it is a whole failed run, because there was no explanation. */
   isSmall: z.boolean(),
   trials: trials.optional(),
@@ -159,6 +164,26 @@ const comparison = z.object({
   experiment: experiment.optional(),
 });
 
+/** What the builds of earlier nights say about a cause. */
+const age = z.object({
+  verdict: z.enum(['regression', 'old', 'undecided']),
+  comparison: comparison.optional(),
+  /** Of a regression: the last build without it, and the first one with it, unless that is tonight's. */
+  without: BUILD_NAME.optional(),
+  first: BUILD_NAME.optional(),
+  /** The functions in which those two differ, and those of them that its run executes. */
+  changed: z.array(z.string()).optional(),
+  executed: z.array(z.string()).optional(),
+});
+
+/** As the report and the state have it. */
+export const regressionSchema = z.object({
+  without: BUILD_NAME,
+  first: BUILD_NAME,
+  functions: z.array(z.string()).readonly(),
+  comparison: comparison.optional(),
+});
+
 const group = z.object({
   name: nameSchema,
   /** Absent: no experiment was made. */
@@ -178,6 +203,8 @@ const group = z.object({
   explanation: explanationSchema.optional(),
   /** With the baseline. Absent: none has ended. */
   comparison: comparison.optional(),
+  /** In a night. Absent: no earlier build was tried. */
+  age: age.optional(),
   small: smallCaseSchema.optional(),
 });
 
@@ -191,6 +218,8 @@ const replay = z.object({
   neededCount: count.optional(),
   /** With those of earlier nights. */
   trials: trials.optional(),
+  /** See runs/state/executed-functions.ts. */
+  executed: z.string().optional(),
 });
 
 const found = z.object({
@@ -198,6 +227,8 @@ const found = z.object({
   /** Runs that wait for their experiment, by the name of their finding. */
   waiting: z.array(group),
   replays: z.array(replay),
+  /** Open causes that are reported even without a run: regressions, and those that need no replay. They have no runs. */
+  standing: z.array(group).optional(),
   /** The open causes for whose replay there was no time. */
   unreplayed: z.array(nameSchema).optional(),
   /** What experiments have shown, so that a continuation does not repeat them: the run, its cause, and `hasOther`. */
@@ -208,6 +239,7 @@ const found = z.object({
   endedBy: z.enum(['time', 'signal']).optional(),
 });
 
+export type Age = z.infer<typeof age>;
 export type KeptRun = z.infer<typeof keptRun>;
 export type Alike = z.infer<typeof alike>;
 export type SavedExplanation = z.infer<typeof explanationSchema>;

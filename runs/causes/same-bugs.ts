@@ -118,6 +118,8 @@ export function oneForEachBug(
         (bug.status === cause.status || (isActive(bug) && isActive(cause))) &&
         bug.severity === cause.severity &&
         bug.isDifference === cause.isDifference &&
+        (bug.regression === undefined) === (cause.regression === undefined) &&
+        (cause.age?.verdict !== 'undecided' || bug.age?.verdict === 'undecided') &&
         bug.comparison?.verdict === cause.comparison?.verdict,
     );
   return causes

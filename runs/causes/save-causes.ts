@@ -37,9 +37,9 @@ export function saveCauses(out: string, found: Found, groups: Iterable<Group>): 
   }
 }
 
-function wholeRunOf({runs}: Group, out: string): Group['small'] {
+function wholeRunOf({runs, age}: Group, out: string): Group['small'] {
   const run = runs.find(({record, replayOf}) => record !== undefined && replayOf === undefined);
-  if (run?.record === undefined || isDifference(run.finding)) return undefined;
+  if (run?.record === undefined || (isDifference(run.finding) && age?.verdict !== 'regression')) return undefined;
   const path = join(out, run.record);
   try {
     const record = decodeRunRecord(readText(path), path);

@@ -28,8 +28,8 @@ export function saveReplay(
   replayed: Replayed,
   {out, program, spec, context}: Campaign,
 ): Replay {
-  const {trials} = replayed;
-  if (replayed.result === 'passes') return {name, trials, result: 'passes'};
+  const {trials, executed} = replayed;
+  if (replayed.result === 'passes') return {name, trials, executed, result: 'passes'};
   if (replayed.result === 'not-run')
     return {name, trials, result: 'not-run', why: replayed.why, neededCount: replayed.neededCount};
   const {run, job, release} = replayed;
@@ -59,5 +59,5 @@ export function saveReplay(
   // An earlier release has named the cause without its detail.
   const own = isSame && shortNameOf(failed.findingName) !== name ? {findingName: name} : {};
   // `replay` takes no selection. The first page of the cause gets a record that needs none.
-  return {name, trials, result: 'fails', failed: {...failed, ...own, reproduce, replayOf: name}};
+  return {name, trials, executed, result: 'fails', failed: {...failed, ...own, reproduce, replayOf: name}};
 }

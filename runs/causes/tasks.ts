@@ -28,6 +28,7 @@ import {parseRecordedPlan} from '../../scenarios/plan/plan.ts';
 import {textOf} from '../baseline/experiments/part-summary.ts';
 import type {Subject} from '../baseline/experiments/task.ts';
 import {type Compared, type CompareOptions, compareFailure} from '../baseline/runs/compare-failure.ts';
+import {type AgeQuestion, ageAmong, withFunctions} from '../comparison/find-age.ts';
 import {type ShowOptions, showBuilds} from '../comparison/show-builds.ts';
 import {isPartJob, type Job} from '../jobs/job.ts';
 import {runJob} from '../jobs/run-job.ts';
@@ -38,7 +39,7 @@ import type {Attribution, KnownCauses} from './attribute.ts';
 import {attribute, hasOtherThan} from './attribute.ts';
 import {type Explained, folderOfCause} from './explanations.ts';
 import {type FirstPageOptions, writeFirstPage} from './first-page.ts';
-import type {FirstPage} from './found.ts';
+import type {Age, FirstPage} from './found.ts';
 import {nameOfCure} from './names.ts';
 import type {SameBugQuestion} from './same-bugs.ts';
 
@@ -68,6 +69,10 @@ interface CompareTask extends CompareOptions {
   readonly name: string;
   /** Present: a failure that stays undecided is tried as experiments. */
   readonly subject?: Subject | undefined;
+}
+
+interface AgeTask extends AgeQuestion, Pick<CompareTask, 'run' | 'name' | 'isQuick' | 'partedUs' | 'subject'> {
+  readonly kind: 'date';
 }
 
 export interface ExplainTask extends Known {
@@ -114,6 +119,7 @@ export type CauseTask =
   | FirstPageTask
   | SameBugTask
   | CompareTask
+  | AgeTask
   | ExplainTask
   | ShowTask;
 
@@ -124,6 +130,7 @@ export type CauseAnswer =
   | {readonly kind: 'recognise'; readonly bug: string | undefined}
   | {readonly kind: 'relate'; readonly isSame: boolean}
   | ({readonly kind: 'compare'} & Compared)
+  | {readonly kind: 'date'; readonly age: Age}
   | ({readonly kind: 'explain'} & Explained)
   | {readonly kind: 'show'}
   | {readonly kind: 'none'; readonly why: string};
@@ -133,7 +140,7 @@ const SEARCHING_PART = 0.65;
 
 /** Such tasks can take minutes, so they share the threads with the runs. */
 export const isLong = (task: CauseTask): boolean =>
-  ['explain', 'replay', 'relate'].includes(task.kind) || (task.kind === 'compare' && !task.isQuick);
+  ['explain', 'replay', 'relate'].includes(task.kind) || ('isQuick' in task && !task.isQuick);
 
 /** See PoolOptions.needsProcess. */
 export const startsRealMembers = (task: CauseTask): boolean => task.kind === 'replay' && task.spec.binaries.length > 0;
@@ -145,13 +152,15 @@ export async function doCauseTask(task: CauseTask): Promise<CauseAnswer> {
     if (task.kind === 'recognise') return {kind: 'recognise', bug: publicBugOf(task.finding, task)};
     const record = await recordOf(task.run);
     const secret = task.run.isPublic === true ? vulnerabilityIn(record) : undefined;
-    if (record !== undefined && secret !== undefined)
-      return task.kind === 'compare' ? await compareWithheld(record, secret, task) : {kind: 'none', why: WITHHELD_WHY};
+    const compare = (one: RunRecord, options: CompareTask): Promise<Compared> =>
+      secret === undefined ? compareRun(one, options) : compareWithheld(one, secret, options);
+    if (secret !== undefined && !('isQuick' in task)) return {kind: 'none', why: WITHHELD_WHY};
     if (task.kind === 'show' && record !== undefined) {
       await showBuilds(record, task);
       return {kind: 'show'};
     }
-    if (task.kind === 'show' || record?.verdict !== 'violation') return {kind: 'none', why: 'it has no record'};
+    if (task.kind === 'show' || record === undefined || (record.verdict !== 'violation' && secret === undefined))
+      return {kind: 'none', why: 'it has no record'};
     if (task.kind === 'describe') return {kind: 'describe', firstPage: await writeFirstPage(record, task)};
     if (task.kind === 'relate') return {kind: 'relate', isSame: hasSameBug(record, task)};
     if (task.kind === 'explain') {
@@ -160,11 +169,16 @@ export async function doCauseTask(task: CauseTask): Promise<CauseAnswer> {
         explain(record, task, isHurried),
       );
     }
-    if (task.kind === 'compare') {
-      const own = record.findings.filter((one) => signatureOf(one) === task.run.about);
-      const about = own.length === 0 ? record : {...record, findings: own};
-      const compared = await compareFailure(about, placeOf(task.run), task);
-      return {kind: 'compare', ...(await withExperiment(compared, about, task))};
+    if (task.kind === 'compare') return {kind: 'compare', ...(await compare(record, task))};
+    if (task.kind === 'date') {
+      const age = await ageAmong(
+        task,
+        async (baseline) => (await compare(record, withBuild(task, baseline))).comparison,
+      );
+      return {
+        kind: 'date',
+        age: secret === undefined ? await withFunctions(age, record, placeOf(task.run), task) : age,
+      };
     }
     return {kind: 'attribute', ...(await attribute(record, placeOf(task.run), task))};
   } catch (error) {
@@ -173,17 +187,28 @@ export async function doCauseTask(task: CauseTask): Promise<CauseAnswer> {
   }
 }
 
+/** What the same seed has shown, and the plan of the experiments, are about the newest build. */
+function withBuild({builds, partedUs, subject, ...task}: AgeTask, baseline: CompareTask['baseline']): CompareTask {
+  return {...task, kind: 'compare', baseline, ...(baseline === builds[0] && {partedUs, subject})};
+}
+
+async function compareRun(record: RunRecord, task: CompareTask): Promise<Compared> {
+  const own = record.findings.filter((one) => signatureOf(one) === task.run.about);
+  const about = own.length === 0 ? record : {...record, findings: own};
+  return withExperiment(await compareFailure(about, placeOf(task.run), task), about, task);
+}
+
 const WITHHELD_WHY = 'its run shows a possible vulnerability, which a public job withholds';
 
 const vulnerabilityIn = (record: RunRecord | undefined): Finding | undefined =>
   [...(record?.findings ?? []), ...(record?.differences ?? [])].find(isVulnerability);
 
 /** Of the answer, only the verdict and its numbers are kept. */
-async function compareWithheld(record: RunRecord, secret: Finding, task: CompareTask): Promise<CauseAnswer> {
+async function compareWithheld(record: RunRecord, secret: Finding, task: CompareTask): Promise<Compared> {
   const about = {...failedBy(record, selectionOf(secret)), findings: [secret]};
   const {verdict, seedCount, failedCount, baselineFailedCount} = (await compareFailure(about, placeOf(task.run), task))
     .comparison;
-  return {kind: 'compare', comparison: {verdict, seedCount, failedCount, baselineFailedCount}};
+  return {comparison: {verdict, seedCount, failedCount, baselineFailedCount}};
 }
 
 function hasSameBug(record: RunRecord, {run: source, triggers}: SameBugTask): boolean {
@@ -262,6 +287,7 @@ async function explain(record: RunRecord, task: ExplainTask, isHurried: () => bo
     isCutShort: isHurried() || story.small.isUnfinished === true,
     lines: told.lines,
     binary,
+    changed: told.story.binary?.changed?.map((frame) => frame.name),
   } as const;
   const {runCount = 0, failedCount = 0, situation, reached} = told.rate ?? {};
   const whole = {

@@ -5,7 +5,7 @@ import {rankOfSeverity} from '../../history/findings/severities.ts';
 import type {ReplayTask} from '../state/replay.ts';
 import {severityOfCause} from './culprits.ts';
 import type {Group} from './found.ts';
-import type {Turns} from './search-first.ts';
+import type {Turns} from './turns.ts';
 
 /** A night on a binary has a dozen minor causes. The state keeps explanations, so later nights get to the others. */
 const MINOR_EXPLANATIONS_MAX = 2;
@@ -14,15 +14,11 @@ const PARTS_FOR_MINOR = 4;
 
 /** Into how many parts the time for replays is divided, of which this one gets one. */
 export function partsForReplay(task: ReplayTask, later: readonly ReplayTask[]): number {
-  const isMinor = task.severity === 'minor';
-  const rivals = [task, ...later].filter((one) => !one.isResolved && (isMinor || one.severity !== 'minor'));
+  const isOfMinor = (one: ReplayTask): boolean => one.severity === 'minor' && one.isRegression !== true;
+  const isMinor = isOfMinor(task);
+  const rivals = [task, ...later].filter((one) => !one.isResolved && (isMinor || !isOfMinor(one)));
   return Math.max(1, rivals.length) * (isMinor ? PARTS_FOR_MINOR : 1);
 }
-
-const isMinor = (group: Group): boolean => severityOfCause(group) === 'minor';
-
-/** A cause without an explanation comes before one whose explanation was cut short. */
-const placeOf = (group: Group): number => 2 * Number(isMinor(group)) + Number(group.explanation !== undefined);
 
 export interface ExplanationTurn {
   readonly group: Group;
@@ -34,17 +30,22 @@ export interface ExplanationTurn {
 
 export class ExplanationOrder {
   private readonly listed: ReadonlySet<string>;
+  private readonly isRegression: (group: Group) => boolean;
   private minorCount = 0;
 
   /** `listed`: the names of the causes of earlier nights, which come after new ones. */
-  constructor(listed: readonly string[]) {
+  constructor(listed: readonly string[], isRegression: (group: Group) => boolean) {
     this.listed = new Set(listed);
+    this.isRegression = isRegression;
   }
 
   /** `isRationed`: false if there is no time limit, or if a change has brought the causes. */
   turnsOf(waiting: readonly Group[], {expectsCauses = false}: Turns, isRationed: boolean): ExplanationTurn[] {
     const mustWait = isRationed && (expectsCauses || this.minorCount >= MINOR_EXPLANATIONS_MAX);
-    const rankOf = (group: Group): number => rankOfSeverity(severityOfCause(group));
+    const isMinor = (group: Group): boolean => severityOfCause(group) === 'minor' && !this.isRegression(group);
+    // A cause without an explanation comes before one whose explanation was cut short.
+    const placeOf = (group: Group): number => 2 * Number(isMinor(group)) + Number(group.explanation !== undefined);
+    const rankOf = (group: Group): number => (this.isRegression(group) ? -1 : rankOfSeverity(severityOfCause(group)));
     const ageOf = ({name}: Group): number => Number(this.listed.has(name));
     return waiting
       .filter((group) => !(mustWait && isMinor(group)))

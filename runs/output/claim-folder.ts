@@ -16,7 +16,7 @@ import {listed} from '../../reports/format.ts';
 import {DRAFTS_FOLDER} from '../causes/explanations.ts';
 import type {Found} from '../causes/found.ts';
 import {type CampaignSpec, driverHashesOf, withoutDrivers} from '../spec.ts';
-import {LAST_BUILD_FILE} from '../state/last-build.ts';
+import {BUILD_FOLDER} from '../state/kept-builds.ts';
 import {DRIVERS_FOLDER} from './kept-drivers.ts';
 import {isFinished, MANIFEST_FILE, type Manifest, readManifest, writeManifest} from './manifest.ts';
 import {RESULTS_FILE} from './result-line.ts';
@@ -33,7 +33,7 @@ const OWN_NAMES = [
   'causes.json',
   'replays',
   DRIVERS_FOLDER,
-  LAST_BUILD_FILE,
+  BUILD_FOLDER,
   RUNS_FOLDER,
   RESULTS_FILE,
 ];
@@ -51,15 +51,12 @@ export interface ClaimedFolder {
 
 /**
  * Makes the folder that of the campaign; the caller has its lock. `specFor` gets the id of an unfinished campaign in
- * the folder, for a command that names none, and that campaign. Throws InputError, and what the file system throws.
+ * the folder, for a command that names none. Throws InputError, and what the file system throws.
  */
-export function claimCampaignFolder(
-  out: string,
-  specFor: (keptId: string | undefined, kept?: CampaignSpec) => CampaignSpec,
-): ClaimedFolder {
+export function claimCampaignFolder(out: string, specFor: (keptId: string | undefined) => CampaignSpec): ClaimedFolder {
   const before = readManifest(out);
   if (before !== undefined && before.merged === undefined && !isFinished(before)) {
-    const spec = specFor(before.spec.id, before.spec);
+    const spec = specFor(before.spec.id);
     requireSame(out, before.spec, spec);
     for (const name of readdirSync(out))
       if (PART_FILE.test(name) && [...OWN_NAMES, MANIFEST_FILE].includes(name.replace(PART_FILE, '')))

@@ -7,8 +7,8 @@ import {tablesOf} from '../../cluster/binary/etcd-functions.ts';
 import {type Build, buildsIn} from '../../history/overrides.ts';
 import type {BranchesOfPackage} from '../../reports/campaign/campaign-report.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
-import {type SourceName, sourceOf} from '../schedule/weights.ts';
-import type {CampaignSpec, RunKey} from '../spec.ts';
+import {type SourceName, sourceOf} from '../schedule/policy.ts';
+import {type CampaignSpec, isReview, type RunKey} from '../spec.ts';
 
 /** Finding the branches takes each thread a few seconds, which a shorter campaign should not lose. */
 const TIME_MS_MIN = 60_000;
@@ -17,10 +17,11 @@ const SEEDS_MIN = 20;
 export const RUNS_NOTED = 10;
 
 /** The newest binary. Undefined: the campaign notes no branches. With a baseline, the changed lines matter instead. */
-export function buildWithDecisions({overrides, baseline, limits, seeds}: CampaignSpec): Build | undefined {
+export function buildWithDecisions(spec: CampaignSpec): Build | undefined {
+  const {overrides, limits, seeds} = spec;
   const seedCount = (seeds.last ?? Number.POSITIVE_INFINITY) - seeds.first + 1;
   const isLong = (limits.timeMs ?? TIME_MS_MIN) >= TIME_MS_MIN && seedCount >= SEEDS_MIN;
-  return isLong && baseline === undefined ? Object.values(buildsIn(overrides) ?? {}).at(-1) : undefined;
+  return isLong && !isReview(spec) ? Object.values(buildsIn(overrides) ?? {}).at(-1) : undefined;
 }
 
 export function sourceOfRun(spec: CampaignSpec, {scenario}: RunKey): SourceName {

@@ -6,14 +6,15 @@ import {CauseThreads, type CauseThreadsOptions} from '../causes/cause-threads.ts
 import {saveProfiles} from '../comparison/cost-tally.ts';
 import type {Manifest} from '../output/manifest.ts';
 import type {ResultLine} from '../output/result-line.ts';
-import {recordNight} from '../state/record-night.ts';
+import {type NightInput, recordNight} from '../state/record-night.ts';
 import {BroadLines} from './broad-lines.ts';
 import {makeReport} from './make-report.ts';
 import type {ReportInput, Reservations} from './report-input.ts';
 import {type RunDetails, Tally} from './tally.ts';
 
 export type ResultsOptions = CausesOptions &
-  Pick<ReportInput, 'command' | 'stateFolder' | 'passesUndecided' | 'failsOnCost'>;
+  Pick<ReportInput, 'command' | 'stateFolder' | 'passesUndecided' | 'failsOnCost'> &
+  Pick<NightInput, 'build'>;
 
 export class CampaignResults {
   readonly causes: CampaignCauses;
@@ -69,8 +70,8 @@ export class CampaignResults {
 
   /** Adds the campaign to the state, if there is one. Throws InputError. */
   record(file: Manifest): void {
-    const {stateFolder, out, accepted} = this.options;
+    const {stateFolder, out, accepted, build} = this.options;
     if (stateFolder === undefined) return;
-    recordNight(stateFolder, out, {file, accepted, tally: this.tally, found: this.causes.found});
+    recordNight(stateFolder, out, {file, accepted, build, tally: this.tally, found: this.causes.found});
   }
 }

@@ -9,7 +9,7 @@ import {buildsIn} from '../../history/overrides.ts';
 import type {ChangedLines, Coverage, CoveredFunctions} from '../../reports/campaign/campaign-report.ts';
 import {nameOfLine} from '../../sim/linux/traps/stall-places.ts';
 import {changedLinesIn} from '../baseline/change/change.ts';
-import {type CampaignSpec, changeIn} from '../spec.ts';
+import type {CampaignSpec} from '../spec.ts';
 import type {Tally} from './tally.ts';
 
 const known = new WeakMap<CampaignSpec, KnownFunctions | undefined>();
@@ -20,7 +20,7 @@ function functionsIn(spec: CampaignSpec): KnownFunctions | undefined {
   const builds = buildsIn(spec.overrides) ?? {};
   const build = builds[spec.baseline?.replaces ?? ''] ?? Object.values(builds).at(-1);
   try {
-    known.set(spec, build && functionsOf(build, changeIn(spec)?.changed ?? []));
+    known.set(spec, build && functionsOf(build, spec.baseline?.changed ?? []));
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     known.set(spec, undefined);
@@ -41,7 +41,7 @@ export function coverageOf(spec: CampaignSpec, tally: Pick<Tally, 'functions' | 
   });
   const byPackage = groupBy(names.toSorted(), (name) => name.slice(0, name.indexOf('.')));
   const measured = new Set(measurable);
-  const {changed = [], movedCount} = changeIn(spec) ?? {};
+  const {changed = [], movedCount} = spec.baseline ?? {};
   const notMeasured = changed.filter((name) => !measured.has(name));
   return {
     packages: [...byPackage].map(([name, all]) => ({name, ...partOf(all)})),

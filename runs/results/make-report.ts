@@ -6,7 +6,13 @@ import {engineOf, offers} from '../../history/engine.ts';
 import {buildsIn} from '../../history/overrides.ts';
 import {COST, type CostSummary} from '../../reports/baseline/cost-summary.ts';
 import {DIFFERENTIAL} from '../../reports/baseline/differential-summary.ts';
-import type {CampaignReport, Night, ReportedRun, ReportedScenario} from '../../reports/campaign/campaign-report.ts';
+import type {
+  CampaignReport,
+  Night,
+  ReportedRun,
+  ReportedScenario,
+  Trust,
+} from '../../reports/campaign/campaign-report.ts';
 import {counted, listed} from '../../reports/format.ts';
 import {untestedClientLine} from '../../reports/untested-client.ts';
 import {untestedUpgradesLine} from '../../reports/untested-upgrades.ts';
@@ -22,9 +28,8 @@ import {withDistinctTitles} from '../causes/titles.ts';
 import {countedSituations} from '../jobs/situation-counts.ts';
 import type {Manifest} from '../output/manifest.ts';
 import {isFinished} from '../output/manifest.ts';
-import {aimOf} from '../schedule/weights.ts';
 import type {CampaignSpec} from '../spec.ts';
-import {hasOnlyCost, isOwnBaseline, isPart, SEARCH, scenariosOf} from '../spec.ts';
+import {hasOnlyCost, isOwnBaseline, isPart, isReview, SEARCH, scenariosOf} from '../spec.ts';
 import {nightOf} from '../state/record-night.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
 import {branchesOf} from './branches.ts';
@@ -41,16 +46,14 @@ const NIGHTS_SHOWN = 30;
 const UNDECIDED_SHOWN = 10;
 
 export function makeReport(input: ReportInput): CampaignReport {
-  const {file, tally, found, failOn, command, interruption, doubts = []} = input;
-  const {spec, selfCheck, seconds, merged: shards} = file;
+  const {file, tally, found, failOn, command} = input;
+  const {spec, seconds} = file;
   const entries = entriesOf({...input, id: spec.id});
   const tonight = nightOf(input, entries);
-  const isSimulated = spec.binaries.length === 0;
   const hasState = input.stateFolder !== undefined;
   const nights = hasState ? [...earlierNights(input, entries), tonight] : [];
-  const resultCount = (result: string) => found.replays.filter((one) => one.result === result).length;
   const {baseline} = spec;
-  const context = {date: tonight.date, isReal: !isSimulated, hasBaseline: baseline !== undefined};
+  const context = {date: tonight.date, spec};
   const bugs = new Map(entries.map(({name, own, earlier}) => [name, (own ?? earlier)?.symptomOf]));
   const reported = withDistinctTitles(entries.map((entry) => reportedCause(entry, input, context)));
   const causes = oneForEachBug(reported, (name) => bugs.get(name));
@@ -58,6 +61,9 @@ export function makeReport(input: ReportInput): CampaignReport {
   return {
     ...outcomeOf(input, entries, causes, cost),
     failOn,
+    failOnSeverity: input.failOnSeverity,
+    past: spec.past && {isComparable: spec.past.earlier.length > 0 || spec.past.change === 'none'},
+    ...(file.ended === 'causes' && {stoppedAfter: spec.limits.stopAfter}),
     baseline: baseline && {
       ...baseline.build,
       changed: baseline.changed,
@@ -93,40 +99,49 @@ export function makeReport(input: ReportInput): CampaignReport {
       causes,
       differences,
     })),
-    trust: {
-      selfCheck: selfCheck && {
-        defect: selfCheck.plant,
-        isFound: selfCheck.isFound,
-        runCount: selfCheck.runCount,
-        failure: selfCheck.failure,
-      },
-      runsMin: spec.limits.minRuns,
-      replays: hasState
-        ? {count: found.replays.length, passCount: resultCount('passes'), failCount: resultCount('fails')}
-        : undefined,
-      shards,
-      isInterrupted: !isFinished(file),
-      undecidedRuns: undecidedRuns(tally),
-      pairCount: tally.pairs.size,
-      metPairs: metPairsOf(tally, engineOf(spec).program === 'model' && isSimulated),
-      situationCounts: situationCountsIn(spec, tally),
-      aim: aimOf(spec),
-      coverage: hasOnlyCost(spec) ? undefined : coverageOf(spec, tally),
-      branches: branchesOf(spec, tally.decisions),
-      untestedApi: untestedApiOf(spec),
-      untestedClient: untestedClientOf(spec),
-      changedLines: hasOnlyCost(spec) ? undefined : changedLinesOf(spec, tally),
-      experiments: tally.experiments.summary(spec.limits.firstPart ?? 0),
-      situations:
-        engineOf(spec).program === 'model' && isSimulated
-          ? {count: KNOWN_MARKS.length, neverReached: KNOWN_MARKS.filter((mark) => !tally.marks.has(mark))}
-          : undefined,
-      warnings: [
-        ...[interruption ?? [], doubts].flat().map((text) => `${text}.`),
-        ...(input.warnings ?? []),
-        ...warningsOf(input, entries, cost),
-      ],
+    trust: trustOf(input, entries, cost),
+  };
+}
+
+function trustOf(input: ReportInput, entries: readonly Entry[], cost: CostSummary | undefined): Trust {
+  const {file, tally, found, interruption, doubts = []} = input;
+  const {spec, selfCheck, merged: shards} = file;
+  const isSimulated = spec.binaries.length === 0;
+  const hasState = input.stateFolder !== undefined;
+  const resultCount = (result: string) => found.replays.filter((one) => one.result === result).length;
+  return {
+    selfCheck: selfCheck && {
+      defect: selfCheck.plant,
+      isFound: selfCheck.isFound,
+      runCount: selfCheck.runCount,
+      failure: selfCheck.failure,
     },
+    runsMin: spec.limits.minRuns,
+    waiting: spec.limits.takesTurns === true ? waitingIn(spec, tally) : undefined,
+    replays: hasState
+      ? {count: found.replays.length, passCount: resultCount('passes'), failCount: resultCount('fails')}
+      : undefined,
+    shards,
+    isInterrupted: !isFinished(file),
+    undecidedRuns: undecidedRuns(tally),
+    pairCount: tally.pairs.size,
+    metPairs: metPairsOf(tally, engineOf(spec).program === 'model' && isSimulated),
+    situationCounts: situationCountsIn(spec, tally),
+    coverage: hasOnlyCost(spec) ? undefined : coverageOf(spec, tally),
+    branches: branchesOf(spec, tally.decisions),
+    untestedApi: untestedApiOf(spec),
+    untestedClient: untestedClientOf(spec),
+    changedLines: hasOnlyCost(spec) ? undefined : changedLinesOf(spec, tally),
+    experiments: tally.experiments.summary(spec.limits.firstPart ?? 0),
+    situations:
+      engineOf(spec).program === 'model' && isSimulated
+        ? {count: KNOWN_MARKS.length, neverReached: KNOWN_MARKS.filter((mark) => !tally.marks.has(mark))}
+        : undefined,
+    warnings: [
+      ...[interruption ?? [], doubts].flat().map((text) => `${text}.`),
+      ...(input.warnings ?? []),
+      ...warningsOf(input, entries, cost),
+    ],
   };
 }
 
@@ -148,6 +163,12 @@ function skippedOf(spec: Manifest['spec'], tally: Tally): Pick<CampaignReport, '
     ...(untested.length > 0 && {untested}),
   };
 }
+
+/** The scenarios that have left their turn to others tonight. */
+const waitingIn = (spec: CampaignSpec, tally: Tally): string[] =>
+  scenariosOf(spec).filter(
+    (name) => !isCasePath(name) && !isPart(spec, name) && !hasRun(name, tally) && !tally.skipped.has(name),
+  );
 
 const hasRun = (name: string, tally: Tally): boolean =>
   tally.scenarios.some(({scenario, runCount}) => scenario === name && runCount > 0);
@@ -186,7 +207,7 @@ function earlierNights({state, file}: ReportInput, entries: readonly Entry[]): N
 /** Open causes that this night has neither found nor resolved. A shard replays only some. */
 function unchecked({state, file, found}: ReportInput, entries: readonly Entry[]) {
   const nights = nightsBefore(state, file.spec.id);
-  const names = entries.flatMap(namesOf);
+  const names = entries.filter(({name, unseen}) => !unseen || replayOf(found, name) === undefined).flatMap(namesOf);
   return state.causes
     .filter((one) => isOpen(pastOf(namesOf(one), nights)) && !names.includes(one.name))
     .map(({name}) => ({name, replay: replayOf(found, name)}))
@@ -222,7 +243,7 @@ function warningsOf(input: ReportInput, entries: readonly Entry[], cost: CostSum
   const untested = untestedClientOf(file.spec);
   if (untested !== undefined) warnings.push(untested);
   // The short report of a pull request is about its change.
-  const isNight = scenariosOf(file.spec).includes(SEARCH) && file.spec.baseline === undefined;
+  const isNight = scenariosOf(file.spec).includes(SEARCH) && !isReview(file.spec);
   const withoutUpgrades = isNight ? untestedUpgradesLine(file.spec.overrides) : undefined;
   if (withoutUpgrades !== undefined) warnings.push(withoutUpgrades);
   if (file.spec.baseline?.isTooDifferent === true)
@@ -230,7 +251,10 @@ function warningsOf(input: ReportInput, entries: readonly Entry[], cost: CostSum
   for (const [name, why] of input.tally.skipped)
     if (hasRun(name, input.tally)) warnings.push(`Some seeds of ${name} were not tested: ${why}.`);
   const used = entries.flatMap((one) => [one.name, ...partsOf(one.name), ...groupsOf(one).flatMap(findingNamesOf)]);
-  used.push(...entries.flatMap(({own}) => own?.publicBug ?? []));
+  used.push(
+    ...entries.flatMap(({own, unseen}) => (own ?? unseen)?.publicBug ?? []),
+    ...(file.spec.past?.accepts ?? []),
+  );
   const likes = entries.flatMap(groupsOf).flatMap(({counts}) => counts);
   used.push(...likes.flatMap(({like}) => nameOfReason(like.finding) ?? []));
   used.push(...input.tally.change.summary(accepted).differences.map(({name}) => name));

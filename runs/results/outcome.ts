@@ -6,16 +6,23 @@ import {conclude, type Evidence} from '../../history/conclusion.ts';
 import type {CostSummary} from '../../reports/baseline/cost-summary.ts';
 import {isOpenWarning} from '../../reports/baseline/cost-words.ts';
 import type {CampaignReport, ReportedCause} from '../../reports/campaign/campaign-report.ts';
-import {isFailing, isUndecided} from '../../reports/campaign/failing.ts';
+import {isFailing, isUndecided, isViolation} from '../../reports/campaign/failing.ts';
 import {counted} from '../../reports/format.ts';
 import type {Entry} from '../causes/entries.ts';
 import {UNTESTED_CHANGE} from '../causes/names.ts';
 import {isFinished} from '../output/manifest.ts';
-import {type CampaignSpec, hasOnlyCost, needsEveryScenario, SEARCH, scenariosOf} from '../spec.ts';
+import {type CampaignSpec, hasOnlyCost, isReview, needsEveryScenario, SEARCH, scenariosOf} from '../spec.ts';
 import {evidenceOfClient} from './client-evidence.ts';
 import type {ReportInput} from './report-input.ts';
 
 type Judged = Pick<CampaignReport, 'outcome' | 'reason'>;
+
+/** Among thousands of runs, one check will give up. The first line of the report says so. */
+const UNKNOWN_SHARE = 0.01;
+
+/** A minor one waits for the next night, which still has the earlier builds. */
+const mayBeRegression = (cause: ReportedCause): boolean =>
+  isViolation(cause) && cause.age?.verdict === 'undecided' && cause.severity !== 'minor';
 
 const undecided = (reason: string): Judged => ({outcome: 'undecided', reason});
 
@@ -42,19 +49,23 @@ export function outcomeOf(
   if (cost?.failure !== undefined) return undecided(`only the build fails while costs are counted: ${cost.failure}`);
   if (input.passesUndecided !== true && causes.some(isUndecided))
     return undecided('a guarantee was broken, but it is unclear whether this change is the cause');
+  const undatedCount = input.failOn === 'regression' ? causes.filter(mayBeRegression).length : 0;
+  if (undatedCount > 0) return undecided(`${counted(undatedCount, 'cause')} may or may not be new in this build`);
   if (needsEveryScenario(file.spec) && tally.scenarios.some(({runCount}) => runCount === 0))
     return {outcome: 'not-enough'};
   if (tally.total('runCount') < (minRuns ?? 1)) return {outcome: 'not-enough'};
-  if (tally.total('unknownCount') > 0) return {outcome: 'undecided'};
+  const isLong = file.spec.limits.timeMs !== undefined && input.stateFolder !== undefined && !isReview(file.spec);
+  if (tally.total('unknownCount') > (isLong ? UNKNOWN_SHARE * tally.total('runCount') : 0))
+    return {outcome: 'undecided'};
   const inDoubt = entries.flatMap((one) => one.inDoubt).reduce((sum, {count}) => sum + count, 0);
   if (inDoubt > 0) {
     const runs = counted(inDoubt, 'failed run looks', 'failed runs look');
     return undecided(`${runs} like a known cause, but etcdsim has not confirmed that the cause is the same`);
   }
   // With --fail-on any, each of them could have failed the job.
-  const unreplayed = (
-    input.failOn === 'any' && file.spec.baseline === undefined ? (input.found.unreplayed ?? []) : []
-  ).filter((name) => !input.accepted.hasCause(name) && !entries.some((entry) => entry.name === name));
+  const unreplayed = (input.failOn === 'any' && !isReview(file.spec) ? (input.found.unreplayed ?? []) : []).filter(
+    (name) => !input.accepted.hasCause(name) && !entries.some((entry) => entry.name === name),
+  );
   if (unreplayed.length > 0)
     return undecided(`there was no time to replay ${counted(unreplayed.length, 'open cause')}; raise --time`);
   const ofRuns = {count: tally.total('runCount'), lack: 'no run has ended', advice: 'raise --time'};

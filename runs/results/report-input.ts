@@ -1,5 +1,5 @@
 // runs/results/report-input.ts: what a campaign is judged and reported from.
-import type {FailOn} from '../../reports/campaign/campaign-report.ts';
+import type {FailRules} from '../../reports/campaign/campaign-report.ts';
 import type {Place} from '../causes/describe.ts';
 import type {Found} from '../causes/found.ts';
 import type {Manifest} from '../output/manifest.ts';
@@ -15,7 +15,7 @@ export interface Reservations {
   readonly warnings?: readonly string[] | undefined;
 }
 
-export interface ReportInput extends Place, Reservations {
+export interface ReportInput extends Place, Reservations, FailRules {
   readonly file: Manifest;
   readonly tally: Tally;
   /** CampaignCauses.found */
@@ -25,7 +25,6 @@ export interface ReportInput extends Place, Reservations {
   /** Where `state` is from. Undefined: the command has no state, so there are no nights and no cause is new. */
   readonly stateFolder: string | undefined;
   readonly accepted: AcceptedFailures;
-  readonly failOn: FailOn;
   /** The user has asked that only new causes count, so an undecided one passes. */
   readonly passesUndecided?: boolean | undefined;
   /** A warning about a cost fails the job. */

@@ -2,7 +2,7 @@
 import type {SpentTime} from '../../reports/campaign/spent-time.ts';
 import {usualWorkOf} from '../baseline/change/rare-functions.ts';
 import type {Manifest} from '../output/manifest.ts';
-import {sourceOf} from '../schedule/weights.ts';
+import {sourceOf} from '../schedule/policy.ts';
 import type {Tally} from './tally.ts';
 
 /** Undefined: it is not known, as for `run`, and for shards of etcdsim 0.6 and older. */

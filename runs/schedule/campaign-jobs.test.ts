@@ -6,10 +6,9 @@ import {apiCallsOf} from '../../cluster/requests/request-schema.ts';
 import {buildOverride} from '../../history/overrides.ts';
 import {releasesOf} from '../../scenarios/plan/plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
-import {withChangeStalls, withoutChangeStalls} from '../../scenarios/search/change-stalls.ts';
 import {readStoredPlans, storePlans} from '../state/stored-plans.ts';
 import {fakeSpec} from '../testing/fake-shards.ts';
-import {aimedJob, jobsWithFolders, measuredJob} from './campaign-jobs.ts';
+import {jobsWithFolders, measuredJob} from './campaign-jobs.ts';
 
 test.each([
   ['3.7.5', ['3.6.18 3.7.5', '3.7.5']],
@@ -35,34 +34,6 @@ test('kept plans take turns with new ones, and the one that reaches the change i
   const jobOf = jobsWithFolders(spec, {out: 'out', local: {}, stored: readStoredPlans(folder)});
   const plans = [1, 2, 3, 4, 5, 6].map((seed) => planOf('healthy', jobOf({scenario: 'healthy', seed})));
   expect(plans).toEqual([1, 102, 3, 103, 5, 6].map(drawn));
-});
-
-test('after a change, every second run of the search stalls in it, also on a worker, and a kept plan does not', () => {
-  const overrides = [buildOverride('3.6.14', {file: 'etcd', sha256: '0', version: '3.6.14'})];
-  const spec = fakeSpec({overrides, nightlyChange: {changed: ['wal.changed'], stallLines: ['wal.go:7']}});
-  const jobOf = jobsWithFolders(spec, {out: 'out', local: {}, stored: []});
-  const runs = [1, 2, 3, 4].map((seed) => ({scenario: 'search', seed}));
-  const plans = runs.map((run) => planOf('search', jobOf(run)));
-  const linesOf = ({faults}) => faults.flatMap(({lines = []}) => lines);
-  expect(plans.map(linesOf)).toEqual([[], ['wal.go:7'], [], ['wal.go:7']]);
-  expect(runs.map((run) => planOf('search', aimedJob(spec, run, measuredJob(spec, run, {}))))).toEqual(plans);
-  expect(plans.map(withoutChangeStalls).flatMap(linesOf)).toEqual([]);
-  expect(jobOf(runs[0]).counted).toEqual(['wal.changed']);
-});
-
-test('an aimed run has the smallest batches in the changed package', () => {
-  const overrides = [buildOverride('3.6.14', {file: 'etcd', sha256: '0', version: '3.6.14'})];
-  const thresholds = new Map([
-    ['backend.defragLimit', [10, 30]],
-    ['mvcc.chanBufLen', [1, 4]],
-  ]);
-  const plan = withChangeStalls(
-    planOf('search', {seed: 2, overrides}),
-    ['storage/backend/backend.go:7'],
-    2,
-    thresholds,
-  );
-  expect(plan.cluster.goVariables).toEqual({'backend.defragLimit': 10});
 });
 
 test('most runs of the search go through a changed package of the client, and half of those stall in it', () => {

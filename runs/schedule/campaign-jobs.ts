@@ -9,22 +9,20 @@ import {choiceOf, planFileIn, planFileOverride} from '../../history/overrides.ts
 import {type Plan, releasesOf} from '../../scenarios/plan/plan.ts';
 import {missingIntermediary} from '../../scenarios/plan/setup-problem.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
-import {withChangeStalls, withIntermediaryStalls} from '../../scenarios/search/change-stalls.ts';
-import {thresholdsOf} from '../../scenarios/search/space/thresholds.ts';
+import {withIntermediaryStalls} from '../../scenarios/search/change-stalls.ts';
 import type {Job} from '../jobs/job.ts';
-import {jobOf, type LocalFiles} from '../local-files.ts';
+import {isBeginning, jobOf, type LocalFiles} from '../local-files.ts';
 import {folderOfRun} from '../output/result-store.ts';
 import {buildWithDecisions} from '../results/branches.ts';
-import {type CampaignSpec, changeIn, type RunKey, SEARCH} from '../spec.ts';
+import {type CampaignSpec, type RunKey, SEARCH} from '../spec.ts';
 import type {StoredPlan} from '../state/stored-plans.ts';
-import {intermediariesIn, stallLinesIn} from './weights.ts';
 
 /** In the output folder; see ExperimentsTask. */
 const SHARED_FOLDER = 'reached';
 
 /** For any machine. */
 export function measuredJob(spec: CampaignSpec, run: RunKey, local: LocalFiles): Job {
-  const change = changeIn(spec);
+  const change = spec.baseline;
   const measuresCoverage = offers(engineOf(spec), 'functions');
   const build = buildWithDecisions(spec);
   const decisionsIn = build && [build.sha256, ...(build.driver === undefined ? [] : [build.driver.sha256])];
@@ -35,11 +33,16 @@ export function measuredJob(spec: CampaignSpec, run: RunKey, local: LocalFiles):
 const roundOf = ({seeds, shard}: CampaignSpec, {seed}: RunKey): number =>
   Math.floor((seed - seeds.first) / shard.count);
 
+/** The user's own faults, requests and intermediary stay as they are. */
+const hasOwnMoves = ({overrides}: CampaignSpec): boolean =>
+  overrides.some(({path}) => /^(?:faults|requests|through)\b/.test(path));
+
 /** Undefined: this run is not one of those that go through a changed client or proxy. Every second one of them stalls there. */
 function planThroughChange(spec: CampaignSpec, run: RunKey, job: Job): Plan | undefined {
-  const {all, eighths} = intermediariesIn(spec);
+  const {intermediaries: all = [], sparesMembers} = hasOwnMoves(spec) ? {} : (spec.baseline ?? {});
+  const eighths = sparesMembers === true ? 7 : 4;
   const round = roundOf(spec, run);
-  const aim = round % 8 < eighths ? all[Math.floor(round / 2) % all.length] : undefined;
+  const aim = round % 8 < eighths && isBeginning(spec, run) ? all[Math.floor(round / 2) % all.length] : undefined;
   if (aim === undefined) return undefined;
   const plan = planOf(SEARCH, {...job, through: aim});
   if (plan.through?.program !== aim.program) return undefined;
@@ -47,14 +50,10 @@ function planThroughChange(spec: CampaignSpec, run: RunKey, job: Job): Plan | un
   return (stalls ? withIntermediaryStalls(plan, aim.stallLines, run.seed) : undefined) ?? plan;
 }
 
-/** Every second run of the search stalls in the changed functions. `out` is only for printed commands. */
+/** The job as the change and the listed bugs want it. `out` is only for printed commands. */
 export function aimedJob(spec: CampaignSpec, run: RunKey, job: Job, out = ''): Job {
   const through = run.scenario === SEARCH ? planThroughChange(spec, run, job) : undefined;
-  if (through !== undefined) return jobWithPlan(job, through, out, run);
-  const lines = stallLinesIn(spec);
-  if (run.scenario !== SEARCH || lines.length === 0 || roundOf(spec, run) % 2 === 0) return job;
-  const plan = withChangeStalls(planOf(SEARCH, job), lines, run.seed, thresholdsOf(engineOf(job)));
-  return plan === undefined ? job : jobWithPlan(job, plan, out, run);
+  return through === undefined ? job : jobWithPlan(job, through, out, run);
 }
 
 interface Folders {
@@ -69,7 +68,7 @@ export function jobsWithFolders(spec: CampaignSpec, {out, local, stored}: Folder
   const {shard} = spec;
   const releases = planFileIn(spec.overrides) === undefined ? (releasesWithBinary(engineOf(spec)) ?? []) : [];
   const changedCount = ({functions}: StoredPlan): number =>
-    functions.filter((name) => changeIn(spec)?.changed.includes(name)).length;
+    functions.filter((name) => spec.baseline?.changed.includes(name)).length;
   const own = stored
     .filter(({plan}) => releasesOf(plan).every((release) => releases.includes(release)))
     .filter(({plan}) => missingIntermediary(plan, engineOf(spec)) === undefined)

@@ -1,5 +1,5 @@
 // runs/schedule/scheduler.ts: which run of a campaign comes next, for threads, shards and the queue. This is weighted fair queueing
-// on two levels: among the sources (weights.ts), and among the scenarios of a source.
+// on two levels: among the sources (policy.ts), and among the scenarios of a source.
 // Guarantees: each run is given out once, unless it is given back, and each scenario has its runs in a fixed order. Work is counted
 // in events, so on one thread the whole order is fixed, unless the time is short (first-round.ts). With more threads, it depends on
 // which results have arrived.
@@ -10,7 +10,7 @@ import {changedIn, usualWorkOf} from '../baseline/change/rare-functions.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import {
   type CampaignSpec,
-  changeIn,
+  isReview,
   needsEveryScenario,
   optionalScenariosOf,
   type RunKey,
@@ -21,20 +21,20 @@ import {aimsOf} from './aims.ts';
 import {type CampaignTime, FirstRound} from './first-round.ts';
 import {Lane} from './lane.ts';
 import {Parts} from './parts.ts';
-import {hasChange, type SourceName, sourceOf, weightOf} from './weights.ts';
+import {type EarlierNight, hasChange, type SourceName, shareOf, sourceOf} from './policy.ts';
 
 export interface SchedulerOptions {
   /** Has the run a result? */
   readonly isDone: (run: RunKey) => boolean;
-  /** The earlier campaigns, oldest first, with their runs by scenario. */
-  readonly nights?: readonly {readonly scenarios: Readonly<Record<string, number>>}[] | undefined;
+  /** Oldest first. */
+  readonly nights?: readonly EarlierNight[] | undefined;
   /** Absent: there is no time limit. */
   readonly time?: CampaignTime | undefined;
 }
 
 interface Source {
   readonly name: SourceName;
-  readonly weight: number;
+  readonly share: (runSeconds: number) => number;
   /** In the order of their first runs. */
   readonly lanes: readonly Lane[];
   /** Each lane runs once before any runs twice. Otherwise, the change decides from the start. */
@@ -57,6 +57,7 @@ export class Scheduler {
   /** The numbers of the runs that were taken and have no result, and those of them that were given back. */
   private readonly running = new Set<number>();
   private readonly returned = new Set<number>();
+  private runSeconds = 0;
 
   constructor(spec: CampaignSpec, {isDone, nights = [], time}: SchedulerOptions) {
     const order = new RunOrder(spec);
@@ -67,15 +68,15 @@ export class Scheduler {
       ([name, targets]): Source => {
         const keys = targets.map(({takesTurns: _, ...key}) => key);
         const lanes = [...groupBy(keys, ({scenario}) => scenario)].map(([scenario, own]) => {
-          const changed = changedIn('scenarios', scenario, changeIn(spec)?.changed ?? []);
+          const changed = changedIn('scenarios', scenario, spec.baseline?.changed ?? []);
           const guess =
             name === 'experiments' && !hasChange(spec) ? WORK_OF_PLANNING : usualWorkOf('scenarios', scenario);
           return new Lane(own, {order, isDone, changed, guess});
         });
-        const isPullRequest = hasChange(spec) && spec.baseline !== undefined;
+        const isPullRequest = hasChange(spec) && isReview(spec);
         // Another seed changes only the timing of a shipped case.
         const triesAllFirst = name === 'cases' || !isPullRequest || needsEveryScenario(spec);
-        return {name, weight: weightOf(name, spec), lanes: inFirstOrder(lanes, spec, nights), triesAllFirst};
+        return {name, share: shareOf(name, spec, nights), lanes: inFirstOrder(lanes, spec, nights), triesAllFirst};
       },
     );
     this.lanes = new Map(this.sources.flatMap(({lanes}) => lanes.map((lane) => [lane.name, lane])));
@@ -120,6 +121,7 @@ export class Scheduler {
     const lane = must(this.lanes.get(run.scenario), 'each scenario has a lane');
     lane.learn(line, {wasRunning: this.running.delete(number)});
     this.returned.delete(number);
+    this.runSeconds += line.seconds;
     this.parts.learn(line);
     this.firstRound?.learn(line);
   }
@@ -131,7 +133,7 @@ export class Scheduler {
       const used = source.lanes.reduce((sum, {work}) => sum + work, 0);
       // All others pay for a run in advance. So a long run does not put the search behind its part, even at the start.
       const advance = source.name === SEARCH ? 0 : lane.workPerRun;
-      return [{lane, turn: (used + advance) / source.weight}];
+      return [{lane, turn: (used + advance) / source.share(this.runSeconds)}];
     });
     const first = offers.filter(({lane}) => this.isWaiting(lane));
     const isUrgent =

@@ -2,13 +2,15 @@
 
 import {rmSync} from 'node:fs';
 import {join} from 'node:path';
+import {groupBy} from '../../base/group-by.ts';
 import {fingerprintOf} from '../../base/host/fingerprint.ts';
 import {withCauseSeen} from '../../explain/fix/rate.ts';
 import {CAUSES_FOLDER} from '../../explain/save-explanation.ts';
 import {namesOfReleases} from '../../history/overrides.ts';
+import type {BuildFiles} from '../baseline/build-copies.ts';
 import {factsOf} from '../causes/describe.ts';
 import type {Entry} from '../causes/entries.ts';
-import {entriesOf, groupsOf, isDifferenceEntry, replayOf} from '../causes/entries.ts';
+import {entriesOf, groupsOf, isDifferenceEntry, isUndated, regressionOf, replayOf} from '../causes/entries.ts';
 import {copiedExplanation, folderOfCause} from '../causes/explanations.ts';
 import type {Found, SavedExplanation} from '../causes/found.ts';
 import {runCountOf} from '../causes/found.ts';
@@ -16,9 +18,10 @@ import {findingNamesOf, symptomsOf} from '../causes/groups.ts';
 import type {Manifest} from '../output/manifest.ts';
 import type {AcceptedFailures} from '../results/accepted-failures.ts';
 import type {Tally} from '../results/tally.ts';
-import {changeKeyOf, lastBuildOf} from '../spec.ts';
+import {isReview, lastBuildOf} from '../spec.ts';
 import {withoutOldNights} from './forget.ts';
-import {recordLastBuild} from './last-build.ts';
+import {keepInState} from './kept-builds.ts';
+import {sparedCauses} from './replay-tasks.ts';
 import type {EarlierCause, State, StoredNight} from './state.ts';
 import {changeState} from './state.ts';
 import {storePlans} from './stored-plans.ts';
@@ -28,36 +31,66 @@ export interface NightInput {
   readonly tally: Tally;
   readonly found: Found;
   readonly accepted: AcceptedFailures;
+  /** Where this machine has tonight's build. */
+  readonly build?: BuildFiles | undefined;
 }
 
-/** A difference from the model has no failed run that a later night could replay. */
-const isKept = (entry: Entry): boolean => entry.status !== 'resolved' && !isDifferenceEntry(entry);
+/** Has tonight seen it, and must later nights know it? A difference from the model fails no night, unless it is a regression. */
+const isKept = (entry: Entry, {past}: Manifest['spec']): boolean =>
+  entry.status !== 'resolved' &&
+  entry.unseen === undefined &&
+  (!isDifferenceEntry(entry) || regressionOf(entry, past?.build) !== undefined);
 
-export function nightOf({file, tally, found: {replays}}: NightInput, entries: readonly Entry[]): StoredNight {
+/** The scenario that has had the most runs with it gets the credit. */
+function findsOf(entries: readonly Entry[]): Record<string, number> {
+  const finders = entries
+    .filter((entry) => entry.status === 'new' && !isDifferenceEntry(entry))
+    .flatMap(
+      (entry) =>
+        groupsOf(entry)
+          .flatMap(({counts}) => counts)
+          .toSorted((a, b) => b.count - a.count)[0] ?? [],
+    );
+  return Object.fromEntries(
+    Array.from(
+      groupBy(finders, ({like}) => like.scenario),
+      ([name, {length}]) => [name, length],
+    ),
+  );
+}
+
+export function nightOf(
+  {file, tally, state, found: {replays}}: NightInput & {readonly state: State},
+  entries: readonly Entry[],
+): StoredNight {
   const countsOf = (some: readonly Entry[]): Record<string, number> =>
     Object.fromEntries(some.map((one) => [one.name, runCountOf(groupsOf(one).flatMap(({counts}) => counts))]));
-  const differences = entries.filter(isDifferenceEntry);
+  // One that is still undated must look new to the next night, which then compares it again.
+  const differences = entries.filter((entry) => isDifferenceEntry(entry) && !isUndated(entry, file.spec));
   return {
     id: file.spec.id,
     date: file.startedAt.slice(0, 'YYYY-MM-DD'.length),
     runCount: tally.total('runCount'),
     builds: namesOfReleases(tally.releases, file.spec.overrides),
     scenarios: Object.fromEntries(tally.scenarios.map(({scenario, runCount}) => [scenario, runCount])),
-    causes: countsOf(entries.filter(isKept)),
+    causes: countsOf(entries.filter((entry) => isKept(entry, file.spec))),
     ...(differences.length > 0 && {differences: countsOf(differences)}),
     resolved: entries.filter(({status}) => status === 'resolved').map(({name}) => name),
     replayed: replays.map(({name}) => name),
+    ...(file.spec.past && {
+      spared: sparedCauses({state, spec: file.spec}).map(({name}) => name),
+      finds: findsOf(entries),
+    }),
     ...cursorOf(file.spec, tally),
   };
 }
 
 /** With a baseline, each campaign has another change, and begins with its lines. */
-function cursorOf(spec: Manifest['spec'], {experiments}: Tally): Pick<StoredNight, 'experiments' | 'aimed'> {
+function cursorOf(spec: Manifest['spec'], {experiments}: Tally): Pick<StoredNight, 'experiments'> {
   const {firstPart = 0} = spec.limits;
   const summary = experiments.summary(firstPart);
   if (summary === undefined || spec.baseline !== undefined) return {};
   const cursor = {nextPart: experiments.firstMissing(firstPart), hasEnded: summary.hasEnded};
-  if (spec.nightlyChange !== undefined) return {aimed: {...cursor, change: changeKeyOf(spec, spec.nightlyChange)}};
   return {experiments: {...cursor, build: lastBuildOf(spec)}};
 }
 
@@ -80,7 +113,7 @@ export function recordNight(folder: string, out: string, input: NightInput): voi
   });
   for (const one of unused) rmSync(join(folder, one), {recursive: true, force: true});
   storePlans(folder, input.tally.plans);
-  recordLastBuild(folder, out, input.file);
+  if (spec.past !== undefined && input.build !== undefined) keepInState(folder, input.build, spec.past.build, spec.id);
 }
 
 /** Copies an explanation into the state. */
@@ -89,9 +122,9 @@ type Keep = (explanation: SavedExplanation) => SavedExplanation | undefined;
 /** If a reproduction has stopped failing, a run that still has the cause's name is another failure, and needs its own explanation. */
 function withReplays(state: State, found: Found): State {
   const causes = state.causes.map((cause): EarlierCause => {
-    const {trials, result} = replayOf(found, cause.name) ?? {};
+    const {trials, result, executed = cause.executed} = replayOf(found, cause.name) ?? {};
     const small = cause.small && trials ? {...cause.small, trials} : cause.small;
-    return {...cause, small, explanation: result === 'passes' ? undefined : cause.explanation};
+    return {...cause, small, executed, ...(result === 'passes' && {explanation: undefined, regression: undefined})};
   });
   return {...state, causes};
 }
@@ -99,7 +132,7 @@ function withReplays(state: State, found: Found): State {
 function withNight(state: State, input: NightInput, keep: Keep): State {
   const {id} = input.file.spec;
   const entries = entriesOf({...input, state, id});
-  const night = nightOf(input, entries);
+  const night = nightOf({...input, state}, entries);
   const before = state.nights.find((one) => one.id === id);
   // What an earlier attempt of this night has found stays open until its small case passes.
   const kept = Object.entries(before?.causes ?? {}).filter(([name]) => !Object.hasOwn(night.causes, name));
@@ -111,14 +144,15 @@ function withNight(state: State, input: NightInput, keep: Keep): State {
     resolved: [...new Set([...night.resolved, ...kept.map(([name]) => name).filter((name) => passed.includes(name))])],
   };
   const causes = new Map(state.causes.filter(({name}) => !renamed.includes(name)).map((one) => [one.name, one]));
-  for (const entry of entries) if (isKept(entry)) causes.set(entry.name, earlierCauseOf(entry, input.file.spec, keep));
+  const {spec} = input.file;
+  for (const entry of entries) if (isKept(entry, spec)) causes.set(entry.name, earlierCauseOf(entry, spec, keep));
   return {
     causes: [...causes.values()].sort((a, b) => (a.name < b.name ? -1 : 1)),
     nights: before === undefined ? [...state.nights, whole] : state.nights.map((one) => (one === before ? whole : one)),
   };
 }
 
-function earlierCauseOf(entry: Entry, {baseline}: Manifest['spec'], keep: Keep): EarlierCause {
+function earlierCauseOf(entry: Entry, spec: Manifest['spec'], keep: Keep): EarlierCause {
   const {name, formerNames, earlier, own} = entry;
   // What only resembles it must not widen what resembles it in the next night.
   const groups = groupsOf(entry).filter((group) => group === own || group.name === name);
@@ -131,8 +165,8 @@ function earlierCauseOf(entry: Entry, {baseline}: Manifest['spec'], keep: Keep):
       : [{...earlier.small, trials: earlier.small.trials && withCauseSeen(earlier.small.trials)}];
   const told = groups.find(({explanation}) => explanation !== undefined)?.explanation;
   const before = earlier?.name === name ? earlier.explanation : undefined;
-  // With a baseline, an explanation is about one change, and was not compared with the one that the state has.
-  const isFresh = told !== undefined && told.reused === undefined && baseline === undefined;
+  // In a review, an explanation is about one change, and was not compared with the one that the state has.
+  const isFresh = told !== undefined && told.reused === undefined && !isReview(spec);
   const {triedIn, fruitlessCount} = told ?? before ?? {};
   const cases = !isFresh && (stillFails || before !== undefined) ? [...old, ...tonight] : tonight;
   return {
@@ -140,6 +174,10 @@ function earlierCauseOf(entry: Entry, {baseline}: Manifest['spec'], keep: Keep):
     formerNames: [...formerNames],
     ...factsOf(entry),
     symptomOf: own?.symptomOf ?? earlier?.symptomOf,
+    regression: regressionOf(entry, spec.past?.build),
+    isUndated: isUndated(entry, spec) || undefined,
+    publicBug: own?.publicBug,
+    executed: isFresh ? undefined : earlier?.executed,
     // A continuation can still find the bug, which then gives the cause its name.
     ...(told?.isCutShort === true && {isExplained: false}),
     findingNames: [...new Set([...(earlier?.findingNames ?? []), ...groups.flatMap(findingNamesOf)])],

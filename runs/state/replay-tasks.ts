@@ -1,14 +1,18 @@
 // runs/state/replay-tasks.ts: which earlier failures a campaign replays, and in which order.
 
 import {join} from 'node:path';
+import {hashText} from '../../base/digest.ts';
 import type {Rate} from '../../explain/fix/rate.ts';
 import {rankOfSeverity} from '../../history/findings/severities.ts';
+import {isOpen, namesOf} from '../causes/entries.ts';
+import {canContinue} from '../causes/explanations.ts';
 import {REPLAYS_FOLDER} from '../causes/found.ts';
 import {printedNameOf} from '../causes/names.ts';
 import type {LocalFiles} from '../local-files.ts';
 import type {CampaignSpec} from '../spec.ts';
+import {executesAny} from './executed-functions.ts';
 import type {ReplayTask} from './replay.ts';
-import {nightsBefore, pastOf, type State, type StoredNight, storedSeverityOf} from './state.ts';
+import {type EarlierCause, nightsBefore, pastOf, type State, type StoredNight, storedSeverityOf} from './state.ts';
 
 interface Campaign {
   readonly out: string;
@@ -17,22 +21,66 @@ interface Campaign {
   readonly local?: LocalFiles | undefined;
 }
 
-const rankOfReplay = ({severity}: ReplayTask): number => rankOfSeverity(severity);
+const rankOfReplay = ({severity, isRegression}: ReplayTask): number => (isRegression ? -1 : rankOfSeverity(severity));
+
+/** A cause whose code does not change is still replayed in one of so many nights, because etcdsim and older binaries change too. */
+const TURN_NIGHTS = 7;
+
+/** The causes that tonight's build must fail, or pass, as the last one did. A run is a function of the code that it executes. */
+export function sparedCauses({state, spec}: Pick<Campaign, 'state' | 'spec'>): EarlierCause[] {
+  const nights = nightsBefore(state, spec.id);
+  const last = nights.at(-1);
+  const change = spec.past?.change ?? 'unknown';
+  if (last === undefined || change === 'unknown') return [];
+  const isUnchanged = ({executed}: EarlierCause): boolean =>
+    change === 'none' || (executed !== undefined && !executesAny(executed, spec.baseline?.changed ?? []));
+  const isSettled = ({name}: EarlierCause): boolean =>
+    Object.hasOwn(last.causes, name) || last.resolved.includes(name) || last.spared?.includes(name) === true;
+  // Its explanation and its comparison begin with the run of a replay.
+  const needsRun = (cause: EarlierCause): boolean => {
+    const {explanation, regression, isUndated, symptomOf} = cause;
+    const matters = regression !== undefined || (storedSeverityOf(cause) !== 'minor' && symptomOf === undefined);
+    return isUndated === true || (matters && (explanation === undefined || canContinue(explanation, spec)));
+  };
+  const hasTurn = ({name}: EarlierCause): boolean => ((hashText(name) >>> 0) + nights.length) % TURN_NIGHTS === 0;
+  return state.causes.filter(
+    (one) => one.small?.isReal === true && isSettled(one) && isUnchanged(one) && !needsRun(one) && !hasTurn(one),
+  );
+}
+
+/** Those that a night reports even if no run has them. A regression stands until its reproduction passes. */
+export function standingCauses({state, spec}: Pick<Campaign, 'state' | 'spec'>): EarlierCause[] {
+  const spared = sparedCauses({state, spec});
+  const nights = nightsBefore(state, spec.id);
+  const isRegression = ({regression, small}: EarlierCause): boolean =>
+    spec.past !== undefined && regression !== undefined && small !== undefined;
+  return state.causes.filter(
+    (one) => isOpen(pastOf(namesOf(one), nights)) && (spared.includes(one) || isRegression(one)),
+  );
+}
 
 /** Shards divide them. The worst come first, then open causes, and of those, the ones for which the last nights had no time. */
 export function replayTasks({out, state, spec, local}: Campaign): ReplayTask[] {
   if (local === undefined) return [];
   const nights = nightsBefore(state, spec.id);
+  const spared = sparedCauses({state, spec});
   const tasks = state.causes.flatMap((cause): ReplayTask[] => {
     const {name, formerNames, check, small, cure} = cause;
-    if (small === undefined) return [];
+    if (small === undefined || spared.includes(cause)) return [];
     const isResolved = pastOf([name, ...formerNames], nights)?.resolvedOn !== undefined;
     const folder = join(out, REPLAYS_FOLDER, printedNameOf(name));
     const bugs = cure?.kind === 'fixes' ? cure.ids : [];
     const lacksDefect = cure?.kind === 'no-defect' && spec.plant !== name;
     const inNights = rateIn(nights, name);
     const quietNightCount = nights.length - nights.findLastIndex(({causes}) => Object.hasOwn(causes, name));
-    const past = {bugs, lacksDefect, inNights, quietNightCount, isResolved};
+    const past = {
+      bugs,
+      lacksDefect,
+      inNights,
+      quietNightCount,
+      isResolved,
+      isRegression: cause.regression !== undefined,
+    };
     return [{kind: 'replay', name, check, severity: storedSeverityOf(cause), small, spec, local, folder, ...past}];
   });
   const lastOf = ({name}: ReplayTask): number => nights.findLastIndex(({replayed}) => replayed?.includes(name));

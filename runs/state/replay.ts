@@ -18,11 +18,20 @@ import {planForBuilds, withShiftedCode, withShiftedMoves} from '../../explain/fi
 import {PASSES_MAX, passesNeeded, QUIET_NIGHTS_MIN, type Rate, withCauseSeen} from '../../explain/fix/rate.ts';
 import {unlessUnexamined, withoutOtherAssertions, withoutOtherIndependent} from '../../explain/fix/recorded-failure.ts';
 import {FixTrials, type Reproduction, type TriedRun} from '../../explain/fix/try-fix.ts';
+import {selectionOf} from '../../history/counted-findings.ts';
 import {engineOf, releasesWithBinary} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
+import {isDifference} from '../../history/findings/independent.ts';
 import {symptomOf} from '../../history/findings/same-failure.ts';
 import type {Severity} from '../../history/findings/severities.ts';
-import {binariesIn, buildOverridesIn, buildsIn, choiceOf, planFileOverride} from '../../history/overrides.ts';
+import {
+  binariesIn,
+  buildOverridesIn,
+  buildsIn,
+  choiceOf,
+  planFileOverride,
+  selectionOverride,
+} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {readSituation, type Situation} from '../../history/situation.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
@@ -40,6 +49,7 @@ import {runJob} from '../jobs/run-job.ts';
 import type {LocalFiles} from '../local-files.ts';
 import {runJobOf} from '../local-files.ts';
 import {type CampaignSpec, SEARCH} from '../spec.ts';
+import {packFunctions} from './executed-functions.ts';
 
 export interface ReplayTask {
   readonly kind: 'replay';
@@ -56,6 +66,7 @@ export interface ReplayTask {
   readonly bugs: readonly string[];
   /** It has passed in an earlier night. */
   readonly isResolved: boolean;
+  readonly isRegression?: boolean;
   /** Its cause is a deliberate defect that this campaign does not have. */
   readonly lacksDefect: boolean;
   /** How often new seeds have found it. */
@@ -66,7 +77,7 @@ export interface ReplayTask {
   readonly secondsMax?: number | undefined;
 }
 
-export type Replayed = ReplayResult & {readonly trials?: Trials};
+export type Replayed = ReplayResult & {readonly trials?: Trials; readonly executed?: string};
 
 type ReplayResult =
   | {readonly result: 'passes'}
@@ -98,6 +109,7 @@ export function smallCaseOf(record: RunRecord, scenario: string): SmallCase {
     symptom: finding === undefined ? '' : symptomOf(finding),
     isReal: engine.program === 'binary',
     isSmall: false,
+    ...(finding !== undefined && isDifference(finding) && {difference: selectionOf(finding)?.about}),
     places: codeOfPlaces(record),
   };
 }
@@ -142,7 +154,13 @@ function variantsOf(task: ReplayTask): Variant[] {
     if (targets.length === 0) throw new InputError(`${scenario} is no case of this campaign`);
     return targets.map(({release}) => ({job: runJobOf(spec, {scenario, release, seed}, local), release}));
   }
-  const job = runJobOf({...spec, overrides: buildOverridesIn(spec.overrides)}, {scenario, seed}, local);
+  const selected =
+    small.difference === undefined ? [] : [selectionOverride({as: 'difference', about: small.difference})];
+  const job = runJobOf(
+    {...spec, overrides: [...buildOverridesIn(spec.overrides), ...selected]},
+    {scenario, seed},
+    local,
+  );
   const builds = buildsIn(job.overrides);
   return replacements(task, parseRecordedPlan(plan, 'its plan').cluster.release).flatMap((replaced) => {
     const changed = planForBuilds(plan, replaced, builds);
@@ -175,8 +193,13 @@ function findsRaces({overrides}: RunJob): boolean {
 
 /** Throws InputError if this campaign cannot run the case. */
 export async function replayEarlier(task: ReplayTask): Promise<Replayed> {
-  const {small, isResolved, bugs} = task;
   const replay = new SeedsOfReplay(task);
+  const replayed = await decide(task, replay);
+  return replay.functions.size === 0 ? replayed : {...replayed, executed: packFunctions([...replay.functions])};
+}
+
+async function decide(task: ReplayTask, replay: SeedsOfReplay): Promise<Replayed> {
+  const {small, isResolved, bugs} = task;
   const fix = new FixTrials(replay, small.trials);
   const {trials} = fix;
   // A failure that is frequent on the model can be rare on a binary with the same bug.
@@ -219,6 +242,8 @@ class SeedsOfReplay implements Reproduction<ReplayedRun> {
   readonly situation: Situation;
   /** Its cause is known bugs, and the model of tonight's releases does not have them. */
   lacksBugs = false;
+  /** What the first seed has executed in a night. */
+  readonly functions = new Set<string>();
   /** Why runs that pass prove nothing. */
   doubt: string | undefined;
   private readonly task: ReplayTask;
@@ -252,12 +277,15 @@ class SeedsOfReplay implements Reproduction<ReplayedRun> {
   }
 
   async run(seed: number, isShifted: boolean): Promise<ReplayedRun[]> {
-    const {small, folder, check} = this.task;
+    const {small, folder, check, spec} = this.task;
     const runs: ReplayedRun[] = [];
     this.seedCount++;
     for (const {job: usual, release} of this.variants) {
       const job = isShifted ? shiftedJob(usual, seed, folder) : usual;
-      const own = withoutOtherIndependent(await runJob({...job, baseline: undefined, seed}), small.symptom);
+      const measuresCoverage = this.seedCount === 1 && spec.past !== undefined;
+      const made = await runJob({...job, baseline: undefined, seed, measuresCoverage});
+      for (const name of made.functions ?? []) this.functions.add(name);
+      const own = withoutOtherIndependent(made, small.symptom);
       const whole = unlessUnexamined(own, check, own.leftOut);
       const result = isShifted ? withoutOtherAssertions(whole, (finding) => this.isSame(finding)) : whole;
       const {verdict, findings, situation} = result;

@@ -10,7 +10,7 @@ import {InputError} from '../../base/input-error.ts';
 import {programInSymptom} from '../../history/findings/same-failure.ts';
 import {SEVERITIES, type Severity} from '../../history/findings/severities.ts';
 import {severityOfCheck} from '../../history/findings/severity.ts';
-import {explanationSchema, nameSchema, smallCaseSchema} from '../causes/found.ts';
+import {explanationSchema, nameSchema, regressionSchema, smallCaseSchema} from '../causes/found.ts';
 
 const FORMAT = {format: 'etcdsim-state', formatVersion: 1} as const;
 const FILE = 'state.json';
@@ -29,6 +29,14 @@ const earlierCause = z.object({
   component: z.string().optional(),
   /** The cause whose bug it has too. */
   symptomOf: nameSchema.optional(),
+  /** Until it is resolved or accepted. */
+  regression: regressionSchema.optional(),
+  /** No comparison has shown yet whether it is a regression. */
+  isUndated: z.boolean().optional(),
+  /** See Group. */
+  publicBug: z.string().optional(),
+  /** What its reproduction has executed at its last replay; see executed-functions.ts. */
+  executed: z.string().optional(),
   /** The names and the symptoms of the findings that it has caused. */
   findingNames: z.array(nameSchema),
   symptoms: z.array(z.string()),
@@ -69,10 +77,12 @@ const night = z.object({
   differences: z.record(nameSchema, count).optional(),
   resolved: z.array(nameSchema),
   replayed: z.array(nameSchema).optional(),
+  /** The open causes that it has not replayed, because nothing that they execute had changed. */
+  spared: z.array(nameSchema).optional(),
+  /** By scenario: how many causes were new. */
+  finds: z.record(z.string(), count).optional(),
   /** Where its experiments have stopped. `build`: the SHA-256 of the last binary. */
   experiments: z.object({nextPart: count, hasEnded: z.boolean(), build: z.string()}).optional(),
-  /** The same for a night that was aimed at a change, whose experiments are others. `change`: see changeKeyOf(). */
-  aimed: z.object({nextPart: count, hasEnded: z.boolean(), change: z.string()}).optional(),
 });
 
 const state = z.object({causes: z.array(earlierCause), nights: z.array(night)});
@@ -112,10 +122,6 @@ export function firstPartOf(state: State, id: string, build: string): number {
   const last = nightsBefore(state, id).findLast(({experiments}) => experiments !== undefined)?.experiments;
   return last === undefined || (last.hasEnded && last.build !== build) ? 0 : last.nextPart;
 }
-
-/** Where earlier nights have stopped with the experiments for this change. */
-export const aimedCursorOf = (state: State, id: string, change: string): StoredNight['aimed'] =>
-  nightsBefore(state, id).findLast(({aimed}) => aimed?.change === change)?.aimed;
 
 export interface Past {
   /** The date of its first night. */

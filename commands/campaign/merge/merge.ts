@@ -2,7 +2,7 @@
 // line, so memory does not depend on their number. Guarantee: each run is counted once, no cause of a shard is lost,
 // and whatever makes the result incomplete is among its doubts.
 
-import {appendFileSync, copyFileSync, existsSync, writeFileSync} from 'node:fs';
+import {appendFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {groupBy} from '../../../base/group-by.ts';
 import {InputError, UnusableFile} from '../../../base/input-error.ts';
@@ -20,7 +20,6 @@ import {RESULTS_FILE} from '../../../runs/output/result-line.ts';
 import {CampaignResults, type ResultsOptions} from '../../../runs/results/campaign-results.ts';
 import type {Reservations} from '../../../runs/results/report-input.ts';
 import type {CampaignSpec} from '../../../runs/spec.ts';
-import {LAST_BUILD_FILE} from '../../../runs/state/last-build.ts';
 import {bestExplained, copyFound} from './copy-files.ts';
 import {readShard} from './read-shard.ts';
 import {ShardFiles} from './shard-files.ts';
@@ -101,8 +100,6 @@ export async function mergeShards(given: Shards, options: Omit<ResultsOptions, '
   };
   for (const ofOneShard of groupBy(copies, indexOf).values()) doubts.push(...(await readShard(ofOneShard, add)));
   flush();
-  const lastBuild = copies.map(({folder}) => join(folder, LAST_BUILD_FILE)).find(existsSync);
-  if (lastBuild !== undefined) copyFileSync(lastBuild, join(out, LAST_BUILD_FILE));
   doubts.push(...acceptedByOtherRules(results.causes.found, options));
   return {results, doubts, interruption: interruptionOf(given), warnings: uncountedIn(given)};
 }

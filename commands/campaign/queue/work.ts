@@ -13,7 +13,7 @@ import {identitiesOf, isPlainPass, lineOf} from '../../../runs/output/result-lin
 import type {Queue, RunResult} from '../../../runs/queue.ts';
 import {NotedDecisions} from '../../../runs/results/branches.ts';
 import {aimedJob, measuredJob} from '../../../runs/schedule/campaign-jobs.ts';
-import {changeIn, type RunKey} from '../../../runs/spec.ts';
+import type {RunKey} from '../../../runs/spec.ts';
 import {planOf} from '../../../scenarios/run-scenario.ts';
 import {withoutChangeStalls} from '../../../scenarios/search/change-stalls.ts';
 
@@ -33,7 +33,7 @@ export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, optio
   const {spec} = queue;
   const {local, jobOf = (run: RunKey): Job => aimedJob(spec, run, measuredJob(spec, run, local))} = options;
   const stored = new Set<string>();
-  const changed = new Set(changeIn(spec)?.changed);
+  const changed = new Set(spec.baseline?.changed);
   const met = new MetSoFar();
   // Lines omit these, so runs need not measure them.
   const knownFunctions = new Set<string>();

@@ -42,10 +42,7 @@ export const CHANGE_FIELDS = {
 
 export const BUILD_NAME = z.object({sha256: z.string(), version: z.string(), commit: z.string().optional()});
 
-/** A change that is known from the state. `stallLines`: where runs of the search stall, as `file.go:12`. */
-export const NIGHTLY_CHANGE = z.object({...CHANGE_FIELDS, since: BUILD_NAME, stallLines: z.array(z.string())});
-
-export type NightlyChange = Readonly<z.infer<typeof NIGHTLY_CHANGE>>;
+export type BuildName = z.infer<typeof BUILD_NAME>;
 export type ChangedLine = Readonly<z.infer<typeof LINE>>;
 export type Change = Readonly<z.infer<z.ZodObject<typeof CHANGE_FIELDS>>>;
 

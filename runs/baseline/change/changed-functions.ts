@@ -1,14 +1,8 @@
 // runs/baseline/change/changed-functions.ts: what a build of etcd has changed, compared with the build before the change.
 
 import {driverPathOf, locateBuild, supervisedOutput} from '../../../cluster/binary/build-file.ts';
-import {ownFunctionsOf} from '../../../cluster/binary/etcd-functions.ts';
 import type {Build} from '../../../history/overrides.ts';
-import {
-  type ChangedFunctions,
-  changedFunctions,
-  changedSince,
-  type FunctionDigests,
-} from '../../../sim/linux/executable/go-diff.ts';
+import {type ChangedFunctions, changedFunctions} from '../../../sim/linux/executable/go-diff.ts';
 import {type GoFunction, type GoTable, tableOf} from '../../../sim/linux/executable/go-table.ts';
 import type {Change} from './change.ts';
 import {intermediariesOf} from './changed-intermediaries.ts';
@@ -64,19 +58,10 @@ function compareFiles(path: string, baselinePath: string): Compared {
 }
 
 /** A function of the client can be in both programs. */
-export function joined(ofBinary: Compared, ofDriver: Compared | undefined): Compared {
+function joined(ofBinary: Compared, ofDriver: Compared | undefined): Compared {
   const edited = new Set([...ofBinary.edited, ...(ofDriver?.edited ?? [])]);
   const moved = new Set([...ofBinary.moved, ...(ofDriver?.moved ?? [])]);
   return {kind: 'compared', edited: [...edited], moved: [...moved].filter((name) => !edited.has(name))};
-}
-
-/** Only the functions of etcd, raft and bbolt have digests: no goroutine is held in the others, and decoding them takes seconds. */
-export function compareWithDigests(
-  table: GoTable,
-  before: FunctionDigests,
-): {readonly compared: Compared; readonly digests: FunctionDigests} {
-  const {digests, ...found} = changedSince(before, table, ownFunctionsOf(table));
-  return {compared: comparisonOf(table, found), digests};
 }
 
 function comparisonOf(after: GoTable, found: ChangedFunctions): Compared {
@@ -91,15 +76,15 @@ function comparisonOf(after: GoTable, found: ChangedFunctions): Compared {
  * changed everything else too. Throws InputError if a file is missing.
  */
 export function changeOf(
-  {build, baseline}: {readonly build: Build; readonly baseline?: Build},
+  {build, baseline}: {readonly build: Build; readonly baseline: Build},
   compared: BuildComparison,
   diff?: readonly FileDiff[],
 ): Change {
   const {edited, moved} = compared.kind === 'compared' ? compared : {edited: [], moved: []};
   if (compared.kind === 'other-go' || edited.length > AIMED_MAX) return TOO_DIFFERENT;
   const differing = new Set([...edited, ...moved]);
-  const placed = diff && placeIn(diff, [locateBuild(build), baseline && locateBuild(baseline)], differing);
-  const inDriver = diff && placeIn(diff, [driverPathOf(build), baseline && driverPathOf(baseline)], differing);
+  const placed = diff && placeIn(diff, [locateBuild(build), locateBuild(baseline)], differing);
+  const inDriver = diff && placeIn(diff, [driverPathOf(build), driverPathOf(baseline)], differing);
   const driverLines = inDriver?.lines ?? [];
   const {lines = [], warnings: own = ['The table of lines in the binary cannot be read.']} = placed ?? {};
   // The binary need not have any code of a change in the client.

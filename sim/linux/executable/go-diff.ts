@@ -1,7 +1,6 @@
 // sim/linux/executable/go-diff.ts: the functions whose machine code differs between two builds of one program by the same Go.
 // Any change moves other functions and data, and so changes the instructions that refer to them. Those must point to the
 // same thing in both builds.
-import {createHash} from 'node:crypto';
 import {groupBy} from '../../../base/group-by.ts';
 import type {Step} from '../processors/processor.ts';
 import type {GoFunction, GoTable} from './go-table.ts';
@@ -73,50 +72,6 @@ export function changedFunctions(before: GoTable, after: GoTable): ChangedFuncti
     changed[isMoved ? 'moved' : 'edited'].push(one);
   }
   return changed;
-}
-
-/** For each function, a digest of its name and its code, and as the value, one of its name and its steps. */
-export type FunctionDigests = Readonly<Record<string, string>>;
-
-const DIGEST_LENGTH = 8;
-
-const digestOf = (one: GoFunction, text: string, bytes: Buffer | string = ''): string =>
-  createHash('sha256')
-    .update(`${unnumbered(one)} ${text}`)
-    .update(bytes)
-    .digest('base64url')
-    .slice(0, DIGEST_LENGTH);
-
-/** Undefined: it cannot be decoded. */
-function digestOfCode(table: GoTable, one: GoFunction): string | undefined {
-  const {withoutReferences, padding} = table.file.processor.code;
-  const plain = withoutReferences(table.codeOf(one));
-  if (plain === undefined) return undefined;
-  const callees = plain.targets.flatMap((offset) => table.at(one.address + offset) ?? []).map(unnumbered);
-  const end = plain.bytes.findLastIndex((byte) => byte !== padding) + 1;
-  return digestOf(one, callees.join(), plain.bytes.subarray(0, end));
-}
-
-/**
- * As changedFunctions() for some functions, if only digests are left of the earlier build. Data has no names, so it is not noticed
- * that a function uses another variable.
- */
-export function changedSince(
-  before: FunctionDigests,
-  table: GoTable,
-  functions: readonly GoFunction[],
-): ChangedFunctions & {readonly digests: FunctionDigests} {
-  const earlierSteps = new Set(Object.values(before));
-  const changed: ChangedFunctions = {edited: [], moved: []};
-  const digests: Record<string, string> = {};
-  for (const one of functions) {
-    const code = digestOfCode(table, one);
-    if (code === undefined) continue;
-    const steps = before[code] ?? digestOf(one, stepsOf(table, one) ?? code);
-    if (before[code] === undefined) changed[earlierSteps.has(steps) ? 'moved' : 'edited'].push(one);
-    digests[code] = steps;
-  }
-  return {...changed, digests};
 }
 
 const hasSameSteps = (before: string | undefined, after: string | undefined): boolean =>

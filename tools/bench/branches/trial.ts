@@ -7,7 +7,7 @@ import type {JobResult} from '../../../runs/jobs/job-result.ts';
 import {runJobOf} from '../../../runs/local-files.ts';
 import {identitiesOf, keyOfLine, type ResultLine} from '../../../runs/output/result-line.ts';
 import {sourceOfRun} from '../../../runs/results/branches.ts';
-import type {SourceName} from '../../../runs/schedule/weights.ts';
+import type {SourceName} from '../../../runs/schedule/policy.ts';
 import {type CleanNight, findingsOfNight} from './clean-night.ts';
 import {runsToReplay} from './replays.ts';
 

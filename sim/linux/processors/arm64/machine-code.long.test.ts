@@ -6,7 +6,7 @@ import {afterAll, describe, expect, test} from 'vitest';
 import {buildGo} from '../../../../base/testing/go-build.ts';
 import {findGo} from '../../../../base/testing/outside.ts';
 import {effectsIn} from '../../executable/effects.ts';
-import {changedFunctions, changedSince} from '../../executable/go-diff.ts';
+import {changedFunctions} from '../../executable/go-diff.ts';
 import {tableOf} from '../../executable/go-table.ts';
 import {steadyRuntime} from '../../go-runtime/steady-runtime.ts';
 import {stallPlacesOf} from '../../traps/stall-places.ts';
@@ -58,28 +58,6 @@ describe.runIf(go !== undefined)('a small Go program for arm64', () => {
     const {edited, moved} = changes(build('arm64', 'fields.go'), build('arm64', 'fields.go', edits));
     expect([edited, moved]).toEqual([['main.isLow'], expect.arrayContaining(['main.sell', 'main.nameOf'])]);
   });
-
-  test.each(['amd64', 'arm64'])(
-    'on %s, digests alone tell edited functions from moved and equal ones',
-    (architecture) => {
-      const since = (name, edits) => {
-        const [before, after] = [build(architecture, name), build(architecture, name, edits)];
-        const {edited, moved} = changedSince(
-          changedSince({}, before.table, before.own).digests,
-          after.table,
-          after.own,
-        );
-        return [edited, moved].map((all) => all.map((one) => one.name).filter((one) => !one.startsWith('main.init')));
-      };
-      expect(since('counter.go', [ADDED, ['count < limit', 'count <= limit']])).toEqual([['main.admit'], []]);
-      expect(
-        since('fields.go', [
-          ['// FIELD', 'more int'],
-          ['< 5', '< 6'],
-        ]),
-      ).toEqual([['main.isLow'], expect.arrayContaining(['main.sell'])]);
-    },
-  );
 
   test('has the same places for stalls, and the same effects', () => {
     const [x86, arm] = ['amd64', 'arm64'].map((architecture) => {

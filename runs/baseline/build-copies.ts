@@ -1,4 +1,4 @@
-// commands/pull-request/kept-builds.ts: copies of builds, with their tools and drivers. A record replays only on the file
+// runs/baseline/build-copies.ts: copies of builds, with their tools and drivers. A record replays only on the file
 // that made it, and the user's next build replaces that file.
 import {dirname, join, sep} from 'node:path';
 import {fingerprintOf} from '../../base/host/fingerprint.ts';
@@ -8,7 +8,7 @@ import {COPY_FILE, copyFileText} from '../../cluster/binary/driver/copy-file.ts'
 import {addToCache, isCached, PROGRAMS} from '../../deployment/binaries/cache-entry.ts';
 import type {Build} from '../../history/overrides.ts';
 
-/** In the output folder. */
+/** In the output folder, and in the state. */
 export const BUILDS_FOLDER = 'builds';
 
 export type BuildFiles = Pick<Build, 'file' | 'driver' | 'withoutDriver' | 'isClientBroken'>;
@@ -19,7 +19,7 @@ function programsOf({file: etcd, driver}: BuildFiles): Map<string, string> {
   return new Map(paths.filter(([, path]) => sha256Of(path) !== undefined));
 }
 
-const hashOfBuild = (build: BuildFiles): string =>
+export const hashOfBuild = (build: BuildFiles): string =>
   fingerprintOf([...programsOf(build)].map(([name, path]) => [name, sha256Of(path)]));
 
 /**

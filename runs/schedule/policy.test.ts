@@ -1,13 +1,14 @@
 // A night on one thread, in made-up seconds. Each task takes all the time that it gets.
 import {expect, test} from 'vitest';
-import {searchFirst, secondsToExplain} from './search-first.ts';
+import {secondsToExplain} from '../causes/turns.ts';
+import {shareOf, turnsOf} from './policy.ts';
 
 function night(limitSeconds, replayCount, rivalCount) {
   const promised = {causes: 0, comparisons: 0, replays: 0, explanations: 0, runs: 0};
   const left = {replays: replayCount, explanations: rivalCount};
   const order = [];
   for (let secondsLeft = limitSeconds; secondsLeft > 0; ) {
-    const turns = searchFirst({
+    const turns = turnsOf({
       threadCount: 1,
       limitSeconds,
       secondsLeft,
@@ -36,20 +37,34 @@ function night(limitSeconds, replayCount, rivalCount) {
 test.each([180, 600, 7200])('in %i s, new seeds come first and keep their part, however many causes wait', (limit) => {
   const {promised, order, left} = night(limit, 20, 20);
   expect(order[0]).toBe('runs');
-  expect(promised.runs / limit).toBeGreaterThan(0.79);
+  expect(promised.runs / limit).toBeGreaterThan(0.77);
   expect(left.replays).toBe(0);
   expect(left.explanations).toBeLessThan(20);
 });
 
 test('the first cause leaves time for a later one', () => {
-  expect(night(600, 0, 1).promised.explanations).toBe(60);
+  expect(night(600, 0, 1).promised.explanations).toBe(37.5);
 });
 
-test.each([
-  [600, 180],
-  [7_200, 360],
-])('in %i s, the first explanation waits until the runs have had %i s', (limit, seconds) => {
-  expect(night(limit, 0, 1).order.indexOf('explanations')).toBe(seconds);
+const NIGHT = {
+  targets: ['search', 'audit-kv', 'swarm', 'differential'].map((scenario) => ({scenario})),
+  overrides: [],
+  past: {},
+  limits: {takesTurns: true, timeMs: 3_600_000},
+};
+
+test('a source that has found causes gets more of the next nights', () => {
+  const shares = (...nights) => ['search', 'scenarios'].map((source) => shareOf(source, NIGHT, nights)(0));
+  expect(shares()).toEqual([72, 3]);
+  expect(shares({finds: {search: 3}}, {finds: {swarm: 1}})).toEqual([65, 10]);
+  expect(shares({finds: {swarm: 1}}, ...Array(14).fill({}))).toEqual([72, 3]);
+});
+
+test('after a change, a night has the shares of a review for five minutes', () => {
+  const baseline = {build: {sha256: 'old'}};
+  const ofNight = shareOf('differential', {...NIGHT, baseline}, []);
+  const ofReview = shareOf('differential', {...NIGHT, past: undefined, baseline}, []);
+  expect([ofNight(299), ofNight(300), ofReview(300)]).toEqual([33, 8, 33]);
 });
 
 test('a run that is too long to be explained in the share is not begun', () => {

@@ -1,0 +1,129 @@
+// runs/schedule/policy.ts: the sources of a campaign's work, and the share that each gets. All follow one rule: the next
+// piece of work comes from the source that has had least for its share. A source that the campaign lacks, or that has
+// nothing to do, leaves its share to the others. scheduler.ts applies the rule to runs, and turnsOf() to the work for causes.
+//
+// Only what decides the verdict waits for no turn: the runs that name the cause of a failure, and its first comparison.
+import {EXPERIMENTS} from '../../cluster/experiments/experiment-schema.ts';
+import {COST} from '../../reports/baseline/cost-summary.ts';
+import {DIFFERENTIAL} from '../../reports/baseline/differential-summary.ts';
+import {audits} from '../../scenarios/catalog/audits.ts';
+import type {SecondsByPurpose, Turns} from '../causes/turns.ts';
+import {type CampaignSpec, isOwnBaseline, isPart, isReview, SEARCH} from '../spec.ts';
+
+/**
+ * The shares of new runs. `scenarios` are all others and the user's cases, and `cases` are the shipped ones.
+ * - usual: on the model, with --seeds, and with scenarios that the user has named.
+ * - night: `all` on a binary. There, FOR_FINDS is added.
+ * - change: with a baseline that differs, which in a night holds for its beginning.
+ */
+const OF_RUNS = {
+  search: {usual: 50, night: 44, change: 30},
+  audits: {usual: 22, night: 20, change: 2},
+  scenarios: {usual: 17, night: 3, change: 9},
+  cases: {usual: 3, night: 1, change: 4},
+  experiments: {usual: 8, night: 4, change: 18},
+  differential: {usual: 33, night: 8, change: 33},
+  cost: {usual: 6, night: 2, change: 6},
+} as const;
+
+/** The sources divide it as they have found the new causes of the last nights. The search has it until one has found any. */
+const FOR_FINDS = 28;
+const NIGHTS_WITH_FINDS = 14;
+
+/** The shares of the work for causes, where all new runs together have 100. */
+const OF_CAUSES = {replays: 12, explanations: 16, comparisons: 100} as const;
+/** A task cannot stop within a run, so it can pass its limit. At this part of the time, its thread is ended. */
+const OVERDRAWN = 0.25;
+
+/** As long as the job for a pull request, and at most half of the night. */
+const BEGINNING_SECONDS = 300;
+
+/** Only the search goes through a client or a proxy, and experiments hold only members. */
+const FACTORS_WITHOUT_MEMBERS: Readonly<Partial<Record<SourceName, number>>> = {search: 4, experiments: 0.1};
+
+const AUDITS: readonly string[] = audits.map(({name}) => name);
+
+export type SourceName = keyof typeof OF_RUNS;
+
+export const hasChange = (spec: CampaignSpec): boolean => spec.baseline !== undefined && !isOwnBaseline(spec);
+
+export function sourceOf({scenario, takesTurns}: CampaignSpec['targets'][number], spec: CampaignSpec): SourceName {
+  if (takesTurns === true) return 'cases';
+  if (scenario === SEARCH) return scenario;
+  // In a review, the change decides between audits and other scenarios.
+  if (AUDITS.includes(scenario) && !(isReview(spec) && hasChange(spec))) return 'audits';
+  const isOwnSource = scenario === DIFFERENTIAL || scenario === EXPERIMENTS || scenario === COST;
+  return isOwnSource && isPart(spec, scenario) ? scenario : 'scenarios';
+}
+
+/** An earlier campaign: by scenario, its runs and its new causes. */
+export interface EarlierNight {
+  readonly scenarios: Readonly<Record<string, number>>;
+  readonly finds?: Readonly<Record<string, number>> | undefined;
+}
+
+function partOfFinds(source: SourceName, spec: CampaignSpec, nights: readonly EarlierNight[]): number {
+  const recent = nights.slice(-NIGHTS_WITH_FINDS);
+  const targets = [...new Map(spec.targets.map((one) => [one.scenario, one])).values()];
+  const findsOf = (some: typeof targets): number =>
+    some.reduce((sum, {scenario}) => recent.reduce((all, {finds}) => all + (finds?.[scenario] ?? 0), sum), 0);
+  const total = findsOf(targets);
+  if (total === 0) return Number(source === SEARCH);
+  return findsOf(targets.filter((target) => sourceOf(target, spec) === source)) / total;
+}
+
+/** The share of a source, after runs that have taken so many seconds. */
+export function shareOf(
+  source: SourceName,
+  spec: CampaignSpec,
+  nights: readonly EarlierNight[],
+): (runSeconds: number) => number {
+  const {usual, night, change} = OF_RUNS[source];
+  const {takesTurns = false, timeMs} = spec.limits;
+  const later = takesTurns ? night + FOR_FINDS * partOfFinds(source, spec, nights) : usual;
+  if (!hasChange(spec)) return () => later;
+  const first = change * ((spec.baseline?.sparesMembers === true ? FACTORS_WITHOUT_MEMBERS[source] : undefined) ?? 1);
+  // Without a time limit, the order of the runs must not depend on the speed of the machine.
+  if (isReview(spec) || timeMs === undefined) return () => first;
+  return (runSeconds) => (runSeconds < Math.min(BEGINNING_SECONDS, timeMs / 2_000) ? first : later);
+}
+
+export interface Progress {
+  readonly threadCount: number;
+  /** Infinity without a time limit. */
+  readonly limitSeconds: number;
+  readonly secondsLeft: number;
+  /** Of the runs that have ended. */
+  readonly runSeconds: number;
+  readonly runWork: number;
+  /** With all the time that running tasks may take. */
+  readonly promised: SecondsByPurpose;
+  /** The threads that replay, explain or compare thoroughly. */
+  readonly longCount: number;
+}
+
+/** What may begin while new seeds are left. Half of the threads always stay with those. */
+export function turnsOf(progress: Progress): Turns {
+  const {threadCount, limitSeconds, secondsLeft, runSeconds, runWork, promised, longCount} = progress;
+  const isDue = (purpose: keyof typeof OF_CAUSES): boolean =>
+    longCount < threadCount / 2 && promised[purpose] / OF_CAUSES[purpose] < runSeconds / 100;
+  // Without a time limit, explanations follow the last run. Then no timing decides which run each one takes.
+  if (!Number.isFinite(limitSeconds)) return {explains: false, replaySeconds: isDue('replays') ? limitSeconds : 0};
+  const {replays, explanations} = OF_CAUSES;
+  const secondsPerShare = (limitSeconds * threadCount) / (100 + replays + explanations);
+  const left = (share: number, used: number): number => Math.max(0, share * secondsPerShare - used);
+  return {
+    explains: isDue('explanations'),
+    compares: isDue('comparisons'),
+    replaySeconds: isDue('replays') ? left(replays, promised.replays) : 0,
+    explanationSeconds: left(explanations, promised.explanations),
+    secondsPerEvent: runWork > 0 ? runSeconds / runWork : 0,
+    expectsCauses: secondsLeft > limitSeconds / 2,
+  };
+}
+
+export const isOverdrawn = (
+  {replays, explanations}: SecondsByPurpose,
+  limitSeconds: number,
+  threadCount: number,
+): boolean => replays + explanations >= OVERDRAWN * limitSeconds * threadCount;
