@@ -120,7 +120,7 @@ describe.each(npms)('npm %s', (_major, npm) => {
     const ci = newSystem({variables, repository: building(binary)});
     onTestFinished(() => ci.remove());
     const job = await ci.github('github-binary.yml', 'campaign');
-    expect(job).toEqual(ends(0, 'PASSED  1 run'));
+    expect(job).toEqual(ends(0, 'PASSED  no earlier build to compare with'));
     const {overrides} = JSON.parse(fileOf(job, 'report/campaign.json')).spec;
     expect(overrides.slice(-2).map(({path}) => path)).toEqual(['binary:3.4.23', 'binary:3.5.16']);
     expect(JSON.parse(fileOf(job, 'report/results.jsonl')).releases).toEqual(['3.5.16']);

@@ -32,6 +32,9 @@ jobs:
       VARIANT: ${{ matrix.build }}
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          # The commits since the last nights give their diff and their lines Etcdsim-Accept.
+          fetch-depth: 0
       - uses: actions/setup-go@7a3fe6cf4cb3a834922a1244abfce67bcef6a0c5 # v6.2.0
         with:
           go-version-file: go.mod
@@ -48,11 +51,11 @@ jobs:
           restore-keys: etcdsim-${{ matrix.build }}-
       - run: |
           # shellcheck disable=SC2086
-          npx --no-install etcdsim campaign $SCENARIOS --binary "$BUILT" --binary "$OLDER" --time "$TIME" --state .etcdsim --fail-on new --out report
+          npx --no-install etcdsim campaign $SCENARIOS --binary "$BUILT" --binary "$OLDER" --time "$TIME" --state .etcdsim --fail-on regression,security,data --out report
         env:
           # A public repository withholds vulnerabilities. With this secret, a key from age-keygen, it keeps them encrypted.
           ETCDSIM_SECRET: ${{ secrets.ETCDSIM_SECRET }}
-      # Also after a failed night, whose causes and plans the next one must know.
+      # Also after a failed night, whose causes and build the next one must know.
       - uses: actions/cache/save@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
         if: always()
         with:
