@@ -77,6 +77,8 @@ export const SPEC_SCHEMA = z.object({
     requireAll: z.boolean().optional(),
     /** Of the built-in scenarios, only the search must run. Later nights get to the others. */
     takesTurns: z.boolean().optional(),
+    /** What triggers the listed bugs; see schedule/avoid.ts. */
+    avoided: z.array(z.string()).optional(),
     /** Any behaviour that differs from the baseline fails the job. */
     sameBehaviour: z.boolean().optional(),
     /**

@@ -15,6 +15,7 @@ import {logLine} from '../../reports/campaign/log-line.ts';
 import {counted} from '../../reports/format.ts';
 import {shellWord} from '../../reports/reproduce.ts';
 import {copyBuild} from '../../runs/baseline/build-copies.ts';
+import {isOpen, namesOf} from '../../runs/causes/entries.ts';
 import {readFound} from '../../runs/causes/found.ts';
 import {type ClaimedFolder, claimCampaignFolder, removeUnfinishedExplanations} from '../../runs/output/claim-folder.ts';
 import {keepDrivers} from '../../runs/output/kept-drivers.ts';
@@ -26,7 +27,7 @@ import {publicView} from '../../runs/secrecy/withhold.ts';
 import type {CampaignSpec, RunKey} from '../../runs/spec.ts';
 import {isPart, lastBuildOf} from '../../runs/spec.ts';
 import {BUILD_FOLDER} from '../../runs/state/kept-builds.ts';
-import {firstPartOf, readState} from '../../runs/state/state.ts';
+import {firstPartOf, nightsBefore, pastOf, readState} from '../../runs/state/state.ts';
 import {readStoredPlans, type StoredPlan} from '../../runs/state/stored-plans.ts';
 import {Stopper} from '../../runs/stopper.ts';
 import {exitCodeOfOutcome} from '../exit-code.ts';
@@ -84,7 +85,8 @@ export async function campaignCommand(
   // Shards only read it.
   if (tonight.shard.count === 1) requireFolder(given.state, '--state');
   requireFolder(out, '--out');
-  const specFor = (keptId: string | undefined): CampaignSpec => withEarlier(wanted.specFor(keptId), earlier);
+  const specFor = (keptId: string | undefined): CampaignSpec =>
+    withAvoided(withEarlier(wanted.specFor(keptId), earlier), state);
   const queue = given.queue && (await connectQueue(given.queue, warn));
   let release: (() => void) | undefined;
   try {
@@ -108,6 +110,14 @@ export async function campaignCommand(
 function withEarlier(spec: CampaignSpec, {state, accepted}: Pick<ResultsOptions, 'state' | 'accepted'>): CampaignSpec {
   if (!spec.targets.some(({scenario}) => isPart(spec, scenario))) return spec;
   return {...spec, limits: {...spec.limits, accepted: [...accepted.names], firstPart: firstPartIn(spec, state)}};
+}
+
+/** Seeds that the user has named keep their plans. */
+function withAvoided(spec: CampaignSpec, state: ResultsOptions['state']): CampaignSpec {
+  if (spec.past === undefined || spec.seeds.last !== undefined) return spec;
+  const nights = nightsBefore(state, spec.id);
+  const open = state.causes.filter((cause) => isOpen(pastOf(namesOf(cause), nights)));
+  return {...spec, limits: {...spec.limits, avoided: [...new Set(open.flatMap(({trigger}) => trigger ?? []))]}};
 }
 
 /** With a baseline, the experiments are about the change. */

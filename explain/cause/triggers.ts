@@ -54,6 +54,21 @@ function allIn({faults, requests}: Plan): Trigger[] {
   return [...new Map(all.map((one) => [keyOf(one), one])).values()];
 }
 
+/** Its triggers, its client or proxy with its package, and the listeners that get connections of its own. */
+export function traitsOf(plan: Plan): string[] {
+  const {through, tls, requests = []} = plan;
+  const listeners = requests
+    .flatMap(({calls}) => calls)
+    .flatMap((call) => (call.op === 'connect' ? call.listener : []));
+  const others = [
+    through?.program,
+    through?.flags?.['package'],
+    tls && 'tls',
+    ...listeners.map((one) => `${one} listener`),
+  ];
+  return [...new Set([...allIn(plan).map(keyOf), ...others.filter((one) => one !== undefined)])];
+}
+
 /** Empty: the plan says too little about its bug. Steps and steady clients have triggers that no list shows. */
 export function triggersOf(minimal: Plan): Trigger[] {
   const all = allIn(minimal);

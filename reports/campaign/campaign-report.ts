@@ -296,6 +296,8 @@ export interface Trust {
   readonly experiments?: ExperimentsSummary | undefined;
   /** Of a night on a binary: the scenarios that wait for a later night. */
   readonly waiting?: readonly string[] | undefined;
+  /** What most runs of the search have left out, because it triggers a listed bug. */
+  readonly avoided?: readonly string[] | undefined;
   /** Of --min-runs. */
   readonly runsMin?: number | undefined;
   /** Small cases of earlier nights. Those that neither pass nor fail could not be replayed. */

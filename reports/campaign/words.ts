@@ -258,7 +258,7 @@ export function contextParts(report: CampaignReport): string[] {
 
 /** The answers, in a fixed order. */
 export function trustRows(report: CampaignReport): TrustRow[] {
-  const {situations, pairCount, coverage, branches, warnings = []} = report.trust;
+  const {situations, pairCount, coverage, branches, avoided = [], warnings = []} = report.trust;
   const changed = coverage && changedText(coverage);
   const counts = (label: string, count: number, tone: TrustRow['tone']): TrustRow => ({
     label,
@@ -275,6 +275,11 @@ export function trustRows(report: CampaignReport): TrustRow[] {
     minimumRow(report),
     scenarioRow(report),
     waitingRow(report),
+    avoided.length > 0 && {
+      label: 'left out of most runs, because of listed bugs',
+      text: avoided.join(', '),
+      tone: 'warn',
+    },
     skippedRow(report),
     ...untestedRows(report),
     replayRow(report),

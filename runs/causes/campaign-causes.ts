@@ -3,18 +3,20 @@
 
 import {join} from 'node:path';
 import {isCasePath} from '../../base/case-path.ts';
+import {groupBy} from '../../base/group-by.ts';
 import {EXPLAIN_SECONDS_MIN} from '../../explain/save-explanation.ts';
 import {selectionOf} from '../../history/counted-findings.ts';
 import {isSeenThrough} from '../../history/findings/independent.ts';
 import {signatureOf} from '../../history/findings/same-failure.ts';
 import type {FailRules} from '../../reports/campaign/campaign-report.ts';
 import {isFailing} from '../../reports/campaign/failing.ts';
-import {decisive, isCompared} from '../comparison/comparisons.ts';
+import {planOf} from '../../scenarios/run-scenario.ts';
+import {isCompared} from '../comparison/comparisons.ts';
 import {type PagesOptions, PagesToShow} from '../comparison/pages-to-show.ts';
 import type {Job} from '../jobs/job.ts';
 import type {LocalFiles} from '../local-files.ts';
 import {jobOf} from '../local-files.ts';
-import type {ResultLine} from '../output/result-line.ts';
+import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import type {AcceptedFailures} from '../results/accepted-failures.ts';
 import {isWithheld} from '../secrecy/withhold.ts';
 import {type CampaignSpec, isReview, type RunKey} from '../spec.ts';
@@ -22,7 +24,6 @@ import type {Replayed, ReplayTask} from '../state/replay.ts';
 import {replayTasks, standingCauses} from '../state/replay-tasks.ts';
 import type {State} from '../state/state.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
-import {decisiveAge} from './ages.ts';
 import type {Attribution} from './attribute.ts';
 import {ComparisonTasks} from './comparison-tasks.ts';
 import {blamedFinding, countedAs, namedFor, nameOfRun, nameWithoutIntermediary, severityOfCause} from './culprits.ts';
@@ -30,6 +31,7 @@ import {isOpen} from './entries.ts';
 import {canContinue, type Explained, Explanations} from './explanations.ts';
 import {FirstLooks} from './first-looks.ts';
 import type {Found, Group, KeptRun, Replay} from './found.ts';
+import {fromShards} from './from-shards.ts';
 import {
   countIn,
   evidenceOf,
@@ -43,6 +45,7 @@ import {
 } from './groups.ts';
 import {keptRunsOf} from './kept-runs.ts';
 import {laterChangesFor} from './later-changes.ts';
+import {LikelyTriggers} from './likely-triggers.ts';
 import {shortNameOf} from './names.ts';
 import {SameBugs} from './same-bugs.ts';
 import {saveCauses} from './save-causes.ts';
@@ -95,6 +98,7 @@ export class CampaignCauses {
   private readonly explanations: Explanations;
   private readonly sameBugs: SameBugs;
   private readonly order: ExplanationOrder;
+  private readonly triggers: LikelyTriggers | undefined;
 
   constructor(options: CausesOptions) {
     this.options = options;
@@ -105,19 +109,14 @@ export class CampaignCauses {
     this.standing = standingCauses(options).map(({name, publicBug}) => ({name, publicBug, counts: [], runs: []}));
     for (const group of this.standing) this.explanations.reuse(group);
     this.sameBugs = new SameBugs(options.state);
+    const {jobOf: jobOfRun, spec} = options;
+    this.triggers = spec.past && jobOfRun && new LikelyTriggers((run) => planOf(run.scenario, jobOfRun(run)));
     this.firstLooks = new FirstLooks(options, (run) => this.sourceOf(run));
     const saved = (options.saved ?? []).flatMap((one) => one ?? []);
     // A continued campaign resumes the work that was ended; a merge cannot.
     if (options.local === undefined) this.endedBy = saved.find(({endedBy}) => endedBy)?.endedBy;
     const groups = saved.flatMap(({causes}) => causes).sort((a, b) => evidenceOf(b) - evidenceOf(a));
-    for (const group of groups)
-      if (!this.causes.has(group.name)) this.causes.set(group.name, {...group, counts: [], runs: []});
-    for (const group of this.causes.values()) {
-      const same = groups.filter(({name}) => name === group.name);
-      group.comparison = decisive(same.map(({comparison}) => comparison));
-      group.age = decisiveAge(same.map(({age}) => age));
-      group.publicBug = same.find(({publicBug}) => publicBug !== undefined)?.publicBug;
-    }
+    for (const [name, same] of groupBy(groups, (group) => group.name)) this.causes.set(name, fromShards(same));
     // Only an explanation finds the change of a later release, so a shard without one has named such runs by their finding.
     const renamed = groups.filter(({diagnosis}) => diagnosis?.cure?.kind === 'later-release').flatMap(findingNamesOf);
     const isFinal = ({name, diagnosis, explanation}: Group) =>
@@ -178,6 +177,7 @@ export class CampaignCauses {
 
   /** Call it once for each line of results.jsonl, also for those that a continued campaign has already. Only violations and differences matter. */
   add(line: ResultLine): void {
+    this.triggers?.add(keyOfLine(line));
     for (const run of keptRunsOf(line, this.context)) this.place(run);
   }
 
@@ -252,6 +252,7 @@ export class CampaignCauses {
 
   /** Writes causes.json, and the seeds of each cause. Throws InputError. */
   save(): void {
+    for (const group of this.causes.values()) group.trigger = this.triggers?.of(group) ?? group.trigger;
     saveCauses(this.options.out, this.found, this.causes.values());
   }
 

@@ -203,6 +203,8 @@ const group = z.object({
   explanation: explanationSchema.optional(),
   /** With the baseline. Absent: none has ended. */
   comparison: comparison.optional(),
+  /** See likely-triggers.ts. */
+  trigger: z.string().optional(),
   /** In a night. Absent: no earlier build was tried. */
   age: age.optional(),
   small: smallCaseSchema.optional(),

@@ -42,7 +42,9 @@ export class ExplanationOrder {
   /** `isRationed`: false if there is no time limit, or if a change has brought the causes. */
   turnsOf(waiting: readonly Group[], {expectsCauses = false}: Turns, isRationed: boolean): ExplanationTurn[] {
     const mustWait = isRationed && (expectsCauses || this.minorCount >= MINOR_EXPLANATIONS_MAX);
-    const isMinor = (group: Group): boolean => severityOfCause(group) === 'minor' && !this.isRegression(group);
+    // A public bug has its report and its plan already.
+    const isMinor = (group: Group): boolean =>
+      (severityOfCause(group) === 'minor' || group.publicBug !== undefined) && !this.isRegression(group);
     // A cause without an explanation comes before one whose explanation was cut short.
     const placeOf = (group: Group): number => 2 * Number(isMinor(group)) + Number(group.explanation !== undefined);
     const rankOf = (group: Group): number => (this.isRegression(group) ? -1 : rankOfSeverity(severityOfCause(group)));

@@ -117,6 +117,7 @@ function trustOf(input: ReportInput, entries: readonly Entry[], cost: CostSummar
       failure: selfCheck.failure,
     },
     runsMin: spec.limits.minRuns,
+    avoided: spec.limits.avoided,
     waiting: spec.limits.takesTurns === true ? waitingIn(spec, tally) : undefined,
     replays: hasState
       ? {count: found.replays.length, passCount: resultCount('passes'), failCount: resultCount('fails')}

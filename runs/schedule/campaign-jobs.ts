@@ -2,6 +2,7 @@
 // state has kept. Guarantee: it depends only on the run, so it is the same on any thread and in a campaign that is continued.
 
 import {join} from 'node:path';
+import {hashText} from '../../base/digest.ts';
 import {groupBy} from '../../base/group-by.ts';
 import {RECORD_FILE} from '../../base/run-files.ts';
 import {engineOf, offers, releasesWithBinary} from '../../history/engine.ts';
@@ -16,6 +17,7 @@ import {folderOfRun} from '../output/result-store.ts';
 import {buildWithDecisions} from '../results/branches.ts';
 import {type CampaignSpec, type RunKey, SEARCH} from '../spec.ts';
 import type {StoredPlan} from '../state/stored-plans.ts';
+import {avoidedCountIn, avoidsIn, planWithout} from './avoid.ts';
 
 /** In the output folder; see ExperimentsTask. */
 const SHARED_FOLDER = 'reached';
@@ -50,10 +52,23 @@ function planThroughChange(spec: CampaignSpec, run: RunKey, job: Job): Plan | un
   return (stalls ? withIntermediaryStalls(plan, aim.stallLines, run.seed) : undefined) ?? plan;
 }
 
+/** The change may be in what triggers a listed bug, so its runs avoid nothing. */
+function avoidedBy(spec: CampaignSpec, run: RunKey): readonly string[] {
+  const {avoided = []} = spec.limits;
+  const isAboutChange = spec.baseline !== undefined && isBeginning(spec, run);
+  return run.scenario === SEARCH && !isAboutChange && !hasOwnMoves(spec) && avoidsIn(roundOf(spec, run), avoided)
+    ? avoided
+    : [];
+}
+
 /** The job as the change and the listed bugs want it. `out` is only for printed commands. */
 export function aimedJob(spec: CampaignSpec, run: RunKey, job: Job, out = ''): Job {
-  const through = run.scenario === SEARCH ? planThroughChange(spec, run, job) : undefined;
-  return through === undefined ? job : jobWithPlan(job, through, out, run);
+  if (run.scenario !== SEARCH) return job;
+  const avoided = planFileIn(job.overrides) === undefined ? avoidedBy(spec, run) : [];
+  const draw = (attempt: number): Plan =>
+    planOf(SEARCH, {...job, seed: attempt === 0 ? job.seed : hashText(`${job.seed} ${attempt}`) >>> 0});
+  const plan = planThroughChange(spec, run, job) ?? (avoided.length === 0 ? undefined : planWithout(avoided, draw));
+  return plan === undefined ? job : jobWithPlan(job, plan, out, run);
 }
 
 interface Folders {
@@ -82,7 +97,8 @@ export function jobsWithFolders(spec: CampaignSpec, {out, local, stored}: Folder
     // Every second run, because a scenario with one run in a night would otherwise never get a new plan.
     const round = roundOf(spec, run);
     const plan = round % 2 === 1 ? plans.get(run.scenario)?.[(round - 1) / 2]?.plan : undefined;
-    const fits = plan !== undefined && (run.release === undefined || releasesOf(plan).at(-1) === run.release);
+    const isWanted = plan !== undefined && avoidedCountIn(plan, avoidedBy(spec, run)) === 0;
+    const fits = isWanted && (run.release === undefined || releasesOf(plan).at(-1) === run.release);
     return {...aimedJob(spec, run, fits ? jobWithPlan(job, plan, out, run) : job, out), wantLogs: true};
   };
 }

@@ -177,6 +177,7 @@ function earlierCauseOf(entry: Entry, spec: Manifest['spec'], keep: Keep): Earli
     regression: regressionOf(entry, spec.past?.build),
     isUndated: isUndated(entry, spec) || undefined,
     publicBug: own?.publicBug,
+    trigger: earlier?.trigger ?? own?.trigger,
     executed: isFresh ? undefined : earlier?.executed,
     // A continuation can still find the bug, which then gives the cause its name.
     ...(told?.isCutShort === true && {isExplained: false}),

@@ -38,8 +38,9 @@ export function sparedCauses({state, spec}: Pick<Campaign, 'state' | 'spec'>): E
     Object.hasOwn(last.causes, name) || last.resolved.includes(name) || last.spared?.includes(name) === true;
   // Its explanation and its comparison begin with the run of a replay.
   const needsRun = (cause: EarlierCause): boolean => {
-    const {explanation, regression, isUndated, symptomOf} = cause;
-    const matters = regression !== undefined || (storedSeverityOf(cause) !== 'minor' && symptomOf === undefined);
+    const {explanation, regression, isUndated, symptomOf, publicBug} = cause;
+    const isTold = storedSeverityOf(cause) === 'minor' || (symptomOf ?? publicBug) !== undefined;
+    const matters = regression !== undefined || !isTold;
     return isUndated === true || (matters && (explanation === undefined || canContinue(explanation, spec)));
   };
   const hasTurn = ({name}: EarlierCause): boolean => ((hashText(name) >>> 0) + nights.length) % TURN_NIGHTS === 0;

@@ -35,6 +35,7 @@ const earlierCause = z.object({
   isUndated: z.boolean().optional(),
   /** See Group. */
   publicBug: z.string().optional(),
+  trigger: z.string().optional(),
   /** What its reproduction has executed at its last replay; see executed-functions.ts. */
   executed: z.string().optional(),
   /** The names and the symptoms of the findings that it has caused. */
