@@ -95,8 +95,8 @@ async function openBuild(
 
 /** Only etcd's own functions are measured, so a change in a library could concern any reproduction. */
 function kindOfChange(baseline: Baseline | undefined, tested: Build, isOfLastNight: boolean): 'located' | 'unknown' {
-  const changed = baseline?.inSpec.changed ?? [];
-  if (changed.length === 0 || !isOfLastNight) return 'unknown';
+  if (baseline === undefined || baseline.inSpec.isTooDifferent === true || !isOfLastNight) return 'unknown';
+  const {changed} = baseline.inSpec;
   const own = new Set(functionsOf(tested).names);
   return changed.every((name) => own.has(name)) ? 'located' : 'unknown';
 }

@@ -63,17 +63,20 @@ function namedByFinding({finding}: Seen, {operations, watch}: Subject): Trigger 
   return {rpc: finding.rpc ?? RPC_OF_OPERATION[operation.request.kind], text: describeOperation(operation)};
 }
 
-/** Without the frames of Go and gRPC around etcd's own. */
-function stackOf({stack = '', accesses}: Finding): StoryFrame[] {
+/** A module other than etcd's has its version in its path. Go's own files are in its folder, or have no domain with -trimpath. */
+const OF_LIBRARY = /^(?!.*go\.etcd\.io\/).*@v\d|\/go[\d.-]*\/src\/[^./]+\/|^[^./]+\//;
+
+/** Without the frames of Go and of libraries around etcd's own. */
+export function ownFramesOf({stack = '', accesses}: Finding): StoryFrame[] {
   const all = accesses?.[0]?.stack.map((frame) => ({...frame, name: shortName(frame.name)})) ?? framesIn(stack);
-  const own = all.filter((frame) => isOfEtcd(frame) && !/^(?:grpc|http|reflect)\./.test(frame.name));
+  const own = all.filter((frame) => isOfEtcd(frame) && !OF_LIBRARY.test(frame.file));
   return shownFrames(own, []);
 }
 
 export function leadOf(seen: Seen, transcript: Transcript | undefined): Lead {
   const subject = subjectOf(seen);
   const trigger = namedByFinding(seen, subject) ?? (transcript && lastCall(seen, transcript, subject.untilUs));
-  const stack = stackOf(seen.finding);
+  const stack = ownFramesOf(seen.finding);
   const handler = stack.length > 0 ? undefined : handlerOf(seen, trigger?.rpc ?? seen.finding.rpc);
   return {
     ...(trigger && {request: cut(trigger.text, REQUEST_LENGTH_MAX)}),

@@ -208,6 +208,8 @@ export class CampaignCauses {
     const page = () => this.firstLooks.nextPage(this.causes.values(), (group) => this.needsPage(group));
     const next = () =>
       this.firstLooks.nextPublicBug(this.causes.values()) ??
+      // The verdict of a night needs it, and its time may end.
+      (isReview(this.options.spec) ? undefined : this.nextComparison({isQuick: true})) ??
       (isPatient ? undefined : page()) ??
       this.nextAttribution(isEarly) ??
       (isPatient && mayExplain ? page() : undefined) ??

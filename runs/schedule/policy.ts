@@ -18,10 +18,10 @@ import {type CampaignSpec, isOwnBaseline, isPart, isReview, SEARCH} from '../spe
  */
 const OF_RUNS = {
   search: {usual: 50, night: 44, change: 30},
-  audits: {usual: 22, night: 20, change: 2},
+  audits: {usual: 22, night: 28, change: 2},
   scenarios: {usual: 17, night: 3, change: 9},
   cases: {usual: 3, night: 1, change: 4},
-  experiments: {usual: 8, night: 4, change: 18},
+  experiments: {usual: 8, night: 3, change: 18},
   differential: {usual: 33, night: 8, change: 33},
   cost: {usual: 6, night: 2, change: 6},
 } as const;

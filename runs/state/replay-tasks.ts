@@ -4,6 +4,7 @@ import {join} from 'node:path';
 import {hashText} from '../../base/digest.ts';
 import type {Rate} from '../../explain/fix/rate.ts';
 import {rankOfSeverity} from '../../history/findings/severities.ts';
+import type {FailRules} from '../../reports/campaign/campaign-report.ts';
 import {isOpen, namesOf} from '../causes/entries.ts';
 import {canContinue} from '../causes/explanations.ts';
 import {REPLAYS_FOLDER} from '../causes/found.ts';
@@ -49,15 +50,16 @@ export function sparedCauses({state, spec}: Pick<Campaign, 'state' | 'spec'>): E
   );
 }
 
-/** Those that a night reports even if no run has them. A regression stands until its reproduction passes. */
-export function standingCauses({state, spec}: Pick<Campaign, 'state' | 'spec'>): EarlierCause[] {
+/**
+ * Those that a night reports even if no run has them. A regression stands until its reproduction passes. If only
+ * regressions fail the job, so do all others, which completes the list.
+ */
+export function standingCauses({state, spec, failOn}: Pick<Campaign, 'state' | 'spec'> & FailRules): EarlierCause[] {
   const spared = sparedCauses({state, spec});
   const nights = nightsBefore(state, spec.id);
-  const isRegression = ({regression, small}: EarlierCause): boolean =>
-    spec.past !== undefined && regression !== undefined && small !== undefined;
-  return state.causes.filter(
-    (one) => isOpen(pastOf(namesOf(one), nights)) && (spared.includes(one) || isRegression(one)),
-  );
+  const stands = ({regression, small}: EarlierCause): boolean =>
+    spec.past !== undefined && small !== undefined && (regression !== undefined || failOn === 'regression');
+  return state.causes.filter((one) => isOpen(pastOf(namesOf(one), nights)) && (spared.includes(one) || stands(one)));
 }
 
 /** Shards divide them. The worst come first, then open causes, and of those, the ones for which the last nights had no time. */
