@@ -133,7 +133,12 @@ export interface ReportedCause extends Named, Lead {
   readonly regression?: ReportedRegression | undefined;
   /** Of any other cause that no earlier night had: does an earlier build have it? Absent: there is none to try. */
   readonly age?:
-    | {readonly verdict: 'old' | 'undecided'; readonly comparison?: BaselineComparison | undefined}
+    | {
+        readonly verdict: 'old' | 'undecided';
+        readonly comparison?: BaselineComparison | undefined;
+        /** It is older than tonight's build. */
+        readonly isEarlier?: boolean;
+      }
     | undefined;
   /** No run had it tonight, and it is not shown to be fixed. */
   readonly isUnseen?: boolean | undefined;

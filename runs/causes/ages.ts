@@ -25,7 +25,13 @@ const ORDER: readonly Age['verdict'][] = ['undecided', 'old', 'regression'];
 
 /** The answer that counts, of those for the runs of one cause. */
 export const decisiveAge = (all: readonly (Age | undefined)[]): Age | undefined =>
-  all.filter((one) => one !== undefined).sort((a, b) => ORDER.indexOf(b.verdict) - ORDER.indexOf(a.verdict))[0];
+  all
+    .filter((one) => one !== undefined)
+    .sort(
+      (a, b) =>
+        ORDER.indexOf(b.verdict) - ORDER.indexOf(a.verdict) ||
+        Number(b.first !== undefined) - Number(a.first !== undefined),
+    )[0];
 
 export class Ages {
   private readonly night: Night;

@@ -183,7 +183,9 @@ function comparisonOf({own}: Entry, {endedBy}: Found): BaselineComparison {
 
 /** If the only build of the state is tonight's, each cause is as old as that. */
 function ageOf(entry: Entry, spec: CampaignSpec): ReportedCause['age'] {
-  if (isUndated(entry, spec)) return {verdict: 'undecided', comparison: entry.own?.age?.comparison};
+  const {comparison, first} = entry.own?.age ?? {};
+  const isEarlier = first !== undefined || entry.status === 'open' || spec.past?.change === 'none';
+  if (isUndated(entry, spec)) return {verdict: 'undecided', comparison, isEarlier};
   const isOld = entry.own?.age?.verdict === 'old' || spec.past?.change === 'none';
   return entry.status === 'new' && !isDifferenceEntry(entry) && isOld ? {verdict: 'old'} : undefined;
 }

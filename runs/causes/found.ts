@@ -168,7 +168,7 @@ const comparison = z.object({
 const age = z.object({
   verdict: z.enum(['regression', 'old', 'undecided']),
   comparison: comparison.optional(),
-  /** Of a regression: the last build without it, and the first one with it, unless that is tonight's. */
+  /** The last build without it, if it is a regression. The oldest build that is known to have it, unless that is tonight's. */
   without: BUILD_NAME.optional(),
   first: BUILD_NAME.optional(),
   /** The functions in which those two differ, and those of them that its run executes. */

@@ -18,6 +18,7 @@ function triggerOf(seeds, finding = {check: 'panic', rule: 'member-exited'}, fin
 test('a trigger is the rarest trait of all runs of a frequent cause', () => {
   expect(triggerOf([10, 20, 30])).toBe('disk-full');
   expect(triggerOf([10])).toBeUndefined();
+  expect(triggerOf([10, 20, 30], {check: 'withheld', rule: 'withheld'}, 'withheld')).toBeUndefined();
   // Most runs with a kill pass.
   expect(triggerOf([2, 4, 6, 10])).toBeUndefined();
   const ofProxy = {check: 'protocol', rule: 'watch-id-replaced', program: 'grpc-proxy'};

@@ -1,8 +1,10 @@
 // runs/causes/likely-triggers.ts: what the plans of a frequent cause have in common, so that later nights can avoid it.
 // It is only a guess from their numbers. It names and accepts nothing, and a wrong one costs a feature some of its runs.
+
 import {traitsOf} from '../../explain/cause/triggers.ts';
 import {packageOf} from '../../history/findings/component.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
+import {isWithheld} from '../secrecy/withhold.ts';
 import {type RunKey, SEARCH} from '../spec.ts';
 import {blamedFinding} from './culprits.ts';
 import {type Group, runCountOf} from './found.ts';
@@ -35,6 +37,8 @@ export class LikelyTriggers {
     const own = runs.filter(({scenario, replayOf}) => scenario === SEARCH && replayOf === undefined);
     const [first, ...others] = own;
     if (first === undefined || others.length === 0 || this.sample.length < SAMPLE_COUNT) return undefined;
+    // It would tell how to cause the failure.
+    if (isWithheld(first.finding)) return undefined;
     const blamed = blamedFinding(first);
     const candidates = this.traitsOf(first);
     const failedCount = runCountOf(counts.filter(({like}) => like.scenario === SEARCH));

@@ -22,7 +22,7 @@ test.each([
   ['uun', ['regression', 2, undefined, '021']],
   ['uo', ['old', undefined, undefined, '01']],
   ['u', ['undecided', undefined, undefined, '0']],
-  ['ou', ['undecided', undefined, undefined, '01']],
+  ['ou', ['undecided', undefined, 0, '01']],
 ])('the builds %s', async (letters, expected) => {
   expect(await ageOf(letters)).toEqual(expected);
 });

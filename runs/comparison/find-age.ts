@@ -35,8 +35,8 @@ export async function ageAmong({builds, known}: AgeQuestion, compare: Compare): 
   if (oldest === newest) return {verdict: ofNewest.verdict, comparison: ofNewest};
   const ofOldest = await compare(oldest);
   if (ofOldest.verdict === 'old') return {verdict: 'old', comparison: ofOldest};
-  if (ofOldest.verdict === 'undecided') return {verdict: 'undecided', comparison: ofOldest};
   let first = ofNewest.verdict === 'old' ? newest.name : undefined;
+  if (ofOldest.verdict === 'undecided') return {verdict: 'undecided', comparison: ofOldest, first};
   for (const build of builds.slice(1, -1)) {
     const comparison = await compare(build);
     if (comparison.verdict === 'new') return {verdict: 'regression', comparison, without: build.name, first};

@@ -20,9 +20,12 @@ type Judged = Pick<CampaignReport, 'outcome' | 'reason'>;
 /** Among thousands of runs, one check will give up. The first line of the report says so. */
 const UNKNOWN_SHARE = 0.01;
 
-/** A minor one waits for the next night, which still has the earlier builds. */
+/** One that is minor, or that the day has not brought, waits for the next night, which still has the earlier builds. */
 const mayBeRegression = (cause: ReportedCause): boolean =>
-  isViolation(cause) && cause.age?.verdict === 'undecided' && cause.severity !== 'minor';
+  isViolation(cause) &&
+  cause.age?.verdict === 'undecided' &&
+  cause.age.isEarlier !== true &&
+  cause.severity !== 'minor';
 
 const undecided = (reason: string): Judged => ({outcome: 'undecided', reason});
 

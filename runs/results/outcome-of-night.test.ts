@@ -1,0 +1,39 @@
+// What a night with --fail-on regression is, from made-up runs and comparisons.
+import {expect, test} from 'vitest';
+import {firstLine} from '../../reports/campaign/words.ts';
+import {NO_STATE} from '../state/state.ts';
+import {fakeFile, fakeLines, fakeSpec, STALE} from '../testing/fake-shards.ts';
+import {AcceptedFailures} from './accepted-failures.ts';
+import {CampaignResults} from './campaign-results.ts';
+
+const [TONIGHT, LAST] = ['b', 'a'].map((letter) => ({sha256: letter, version: '3.7.5', commit: letter.repeat(9)}));
+
+/** `age`: what the earlier builds say about the failure of the first seed. Undefined: there was no time. */
+function night({fails = true, age, unknownCount = 0, accept = [], limits = {}, ended = 'time'}) {
+  const past = {build: TONIGHT, earlier: [LAST], change: 'unknown', accepts: []};
+  const spec = fakeSpec({past, seeds: {first: 1, last: 200}, limits: {timeMs: 60_000, ...limits}});
+  const common = {out: '.', program: 'etcdsim', command: '', state: NO_STATE, stateFolder: '.'};
+  const results = new CampaignResults({...common, spec, failOn: 'regression', accepted: new AcceptedFailures(accept)});
+  for (const [at, line] of [...fakeLines(spec, (seed) => (fails && seed === 1 ? STALE : undefined))].entries())
+    results.add(at > 0 && at <= unknownCount ? {...line, verdict: 'unknown', message: 'gave up'} : line);
+  const task = results.causes.take(60);
+  if (task !== undefined) results.causes.finish(task, {kind: 'attribute', diagnosis: {certainty: 'unknown'}});
+  for (const group of results.causes.found.causes) group.age = age;
+  return firstLine(results.report(fakeFile(spec, {ended})));
+}
+
+test.each([
+  [{age: {verdict: 'regression', without: LAST}}, 'FAILED  1 regression in 200 runs'],
+  [{age: {verdict: 'regression', without: LAST}, accept: ['stale-read']}, 'PASSED  no regression in 200 runs'],
+  [{age: {verdict: 'old'}}, 'PASSED  no regression in 200 runs; 1 old bug newly found'],
+  [{}, 'UNDECIDED  1 cause may or may not be new in this build; 1 undecided: stale-read'],
+  [{age: {verdict: 'undecided', first: LAST}}, 'PASSED  no regression in 200 runs; 1 undecided: stale-read'],
+  [{fails: false, unknownCount: 2}, 'PASSED  no regression in 200 runs; 2 runs without a verdict'],
+  [{fails: false, unknownCount: 3}, 'UNDECIDED  3 runs have no verdict; repeat one with its command to see why'],
+  [
+    {age: {verdict: 'regression', without: LAST}, limits: {stopAfter: 1}, ended: 'causes'},
+    'FAILED  1 regression in 200 runs; stopped early by --stop-after 1',
+  ],
+])('%j', (given, expected) => {
+  expect(night(given)).toBe(expected);
+});
