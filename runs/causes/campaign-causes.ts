@@ -104,8 +104,7 @@ export class CampaignCauses {
     this.options = options;
     this.explanations = new Explanations(options);
     this.comparisons = new ComparisonTasks(options, (run) => this.sourceOf(run));
-    const listed = options.state.causes.map(({name}) => name);
-    this.order = new ExplanationOrder(listed, (group) => this.comparisons.ages.isRegression(group));
+    this.order = new ExplanationOrder((group) => this.comparisons.ages.isRegression(group));
     this.standing = standingCauses(options).map(({name, publicBug}) => ({name, publicBug, counts: [], runs: []}));
     for (const group of this.standing) this.explanations.reuse(group);
     this.sameBugs = new SameBugs(options.state);
@@ -162,6 +161,7 @@ export class CampaignCauses {
   }
 
   get found(): Found {
+    this.sameBugs.joinPlainOnes([...this.causes.values()]);
     const filled = (groups: Map<string, Group>) => [...groups.values()].filter(({counts}) => counts.length > 0);
     return {
       causes: filled(this.causes),

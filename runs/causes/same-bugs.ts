@@ -2,6 +2,7 @@
 // decides that (explain/cause/triggers.ts), and the report then has one entry for all of them.
 // Guarantee: a symptom keeps its name, its runs and its place in the state. So accepting or resolving one cause never
 // hides another, even if the experiment was wrong.
+import {groupBy} from '../../base/group-by.ts';
 import {hasTriggers, type Trigger, triggersOf} from '../../explain/cause/triggers.ts';
 import {checkNamed} from '../../history/findings/checks.ts';
 import {componentOf} from '../../history/findings/component.ts';
@@ -12,6 +13,7 @@ import {planSchema} from '../../scenarios/plan/plan.ts';
 import type {State} from '../state/state.ts';
 import {blamedFinding, severityOfCause} from './culprits.ts';
 import type {Group, SmallCase} from './found.ts';
+import {keyOfRun} from './groups.ts';
 
 export interface SameBugQuestion {
   /** Of the cause whose run is tried, and of the one that has these triggers. */
@@ -27,6 +29,13 @@ function kindOf(group: Group): string {
   return [componentOf(finding), checkNamed(finding.check).topic, severityOfCause(group)].join(' ');
 }
 
+/** One leak is reported for each line that allocates for it, and for each gauge that counts it. */
+function plainKeyOf({publicBug, runs}: Group): string | undefined {
+  const [first] = runs;
+  if (publicBug !== undefined || first?.finding.check !== 'leaks') return publicBug;
+  return [first.finding.rule, first.finding.program, ...runs.map(keyOfRun).sort()].join();
+}
+
 export class SameBugs {
   private readonly state: State;
   private readonly asked = new Set<string>();
@@ -39,6 +48,19 @@ export class SameBugs {
   /** What an earlier night has found out about the cause. */
   recall(group: Group): void {
     group.symptomOf ??= this.state.causes.find(({name}) => name === group.name)?.symptomOf;
+  }
+
+  /** Some need no experiment: those of one public bug, and leaks by one rule that come in the very same runs. */
+  joinPlainOnes(groups: readonly Group[]): void {
+    const alone = groups.filter(({symptomOf, counts}) => symptomOf === undefined && counts.length > 0);
+    const isHead = ({name}: Group): boolean => groups.some(({symptomOf}) => symptomOf === name);
+    for (const [key, same] of groupBy(alone, plainKeyOf)) {
+      const [bug, ...others] = same.toSorted(
+        (a, b) => Number(isHead(b)) - Number(isHead(a)) || (a.name < b.name ? -1 : 1),
+      );
+      if (key === undefined) continue;
+      for (const group of others) if (!isHead(group)) group.symptomOf = bug?.name;
+    }
   }
 
   /** Is the bug that it belongs to among these causes? Then it needs no explanation of its own. */

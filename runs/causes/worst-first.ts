@@ -29,13 +29,10 @@ export interface ExplanationTurn {
 }
 
 export class ExplanationOrder {
-  private readonly listed: ReadonlySet<string>;
   private readonly isRegression: (group: Group) => boolean;
   private minorCount = 0;
 
-  /** `listed`: the names of the causes of earlier nights, which come after new ones. */
-  constructor(listed: readonly string[], isRegression: (group: Group) => boolean) {
-    this.listed = new Set(listed);
+  constructor(isRegression: (group: Group) => boolean) {
     this.isRegression = isRegression;
   }
 
@@ -48,10 +45,11 @@ export class ExplanationOrder {
     // A cause without an explanation comes before one whose explanation was cut short.
     const placeOf = (group: Group): number => 2 * Number(isMinor(group)) + Number(group.explanation !== undefined);
     const rankOf = (group: Group): number => (this.isRegression(group) ? -1 : rankOfSeverity(severityOfCause(group)));
-    const ageOf = ({name}: Group): number => Number(this.listed.has(name));
+    // A short run shrinks in seconds. A long one may take all the time, and a later night may find a shorter one.
+    const costOf = ({runs}: Group): number => Math.min(...runs.map(({eventCount}) => eventCount));
     return waiting
       .filter((group) => !(mustWait && isMinor(group)))
-      .sort((a, b) => placeOf(a) - placeOf(b) || rankOf(a) - rankOf(b) || ageOf(a) - ageOf(b))
+      .sort((a, b) => placeOf(a) - placeOf(b) || rankOf(a) - rankOf(b) || costOf(a) - costOf(b))
       .map((group) => {
         const isLimited = isRationed && isMinor(group);
         const rivalCount = isLimited
