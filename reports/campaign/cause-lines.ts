@@ -14,6 +14,7 @@ import {statusWord} from './words.ts';
 
 /** However many causes there are, so many have their whole entry. */
 const WHOLE_MIN = 3;
+const NOTES_LENGTH_MAX = 300;
 
 interface Entry {
   readonly title: string;
@@ -50,7 +51,9 @@ function entriesOf(causes: readonly ReportedCause[], report: CampaignReport, fol
     const head = `  ${statusWord(cause, report)}`.padEnd(indent.length) + cause.severity.padEnd(severityWidth);
     const name = nameText(cause);
     const isNamed = cause.status === 'resolved' || `${cause.title} ${labelText(cause)} ${cause.command}`.includes(name);
-    const notes = dotted(isNamed ? '' : `Name: ${name}`, notesText(cause));
+    const whole = dotted(isNamed ? '' : `Name: ${name}`, notesText(cause));
+    // They are always shown, and an experiment can quote a huge request.
+    const notes = cause.regression === undefined ? whole : clipped(whole, NOTES_LENGTH_MAX);
     const hasPlace = (cause.stack ?? cause.handler) !== undefined;
     const lead = [hasPlace ? `In ${whereText(cause)}` : '', requestText(cause)].filter(Boolean);
     return {

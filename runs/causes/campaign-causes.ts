@@ -378,7 +378,8 @@ export class CampaignCauses {
   }
 
   private nextReplay(secondsLeft: number, {replaySeconds = Number.POSITIVE_INFINITY}: Turns): ReplayTask | undefined {
-    const task = replaySeconds > 0 ? this.toReplay.shift() : undefined;
+    // The replay of a regression decides the verdict, so it waits for no turn.
+    const task = replaySeconds > 0 || this.toReplay[0]?.isRegression === true ? this.toReplay.shift() : undefined;
     if (task === undefined || !Number.isFinite(replaySeconds)) return task;
     // A replay that the time limit ends has no result at all.
     return {...task, secondsMax: Math.min(replaySeconds / partsForReplay(task, this.toReplay), secondsLeft / 2)};

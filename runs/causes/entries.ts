@@ -64,7 +64,8 @@ export function regressionOf(
 /** Could an earlier build still show that it is a regression? */
 export function isUndated(entry: Entry, {past: night}: Pick<CampaignSpec, 'past'>): boolean {
   const {own, earlier, past, status} = entry;
-  if (night === undefined || night.earlier.length === 0 || !['new', 'open'].includes(status)) return false;
+  if (night === undefined || night.earlier.length === 0 || entry.unseen !== undefined) return false;
+  if (!['new', 'open'].includes(status)) return false;
   if (regressionOf(entry, night.build) !== undefined || own?.age?.verdict === 'old') return false;
   // No night keeps a difference from the model as a cause, so only a comparison says that it is new.
   if (isDifferenceEntry(entry)) return own?.age !== undefined;

@@ -12,6 +12,7 @@ import {printedNameOf} from '../causes/names.ts';
 import type {LocalFiles} from '../local-files.ts';
 import type {CampaignSpec} from '../spec.ts';
 import {executesAny} from './executed-functions.ts';
+import {buildsSince} from './regression-fixed.ts';
 import type {ReplayTask} from './replay.ts';
 import {type EarlierCause, nightsBefore, pastOf, type State, type StoredNight, storedSeverityOf} from './state.ts';
 
@@ -42,7 +43,11 @@ export function sparedCauses({state, spec}: Pick<Campaign, 'state' | 'spec'>): E
     const {explanation, regression, isUndated, symptomOf, publicBug} = cause;
     const isTold = storedSeverityOf(cause) === 'minor' || (symptomOf ?? publicBug) !== undefined;
     const matters = regression !== undefined || !isTold;
-    return isUndated === true || (matters && (explanation === undefined || canContinue(explanation, spec)));
+    return (
+      isUndated === true ||
+      (regression !== undefined && change !== 'none') ||
+      (matters && (explanation === undefined || canContinue(explanation, spec)))
+    );
   };
   const hasTurn = ({name}: EarlierCause): boolean => ((hashText(name) >>> 0) + nights.length) % TURN_NIGHTS === 0;
   return state.causes.filter(
@@ -68,7 +73,7 @@ export function replayTasks({out, state, spec, local}: Campaign): ReplayTask[] {
   const nights = nightsBefore(state, spec.id);
   const spared = sparedCauses({state, spec});
   const tasks = state.causes.flatMap((cause): ReplayTask[] => {
-    const {name, formerNames, check, small, cure} = cause;
+    const {name, formerNames, check, small, cure, regression} = cause;
     if (small === undefined || spared.includes(cause)) return [];
     const isResolved = pastOf([name, ...formerNames], nights)?.resolvedOn !== undefined;
     const folder = join(out, REPLAYS_FOLDER, printedNameOf(name));
@@ -76,15 +81,25 @@ export function replayTasks({out, state, spec, local}: Campaign): ReplayTask[] {
     const lacksDefect = cure?.kind === 'no-defect' && spec.plant !== name;
     const inNights = rateIn(nights, name);
     const quietNightCount = nights.length - nights.findLastIndex(({causes}) => Object.hasOwn(causes, name));
-    const past = {
-      bugs,
-      lacksDefect,
-      inNights,
-      quietNightCount,
-      isResolved,
-      isRegression: cause.regression !== undefined,
+    const past = {bugs, lacksDefect, inNights, quietNightCount, isResolved};
+    const ofRegression = regression && {
+      isRegression: true,
+      brokenBuilds: buildsSince(regression.without, local.earlier ?? []),
     };
-    return [{kind: 'replay', name, check, severity: storedSeverityOf(cause), small, spec, local, folder, ...past}];
+    return [
+      {
+        kind: 'replay',
+        name,
+        check,
+        severity: storedSeverityOf(cause),
+        small,
+        spec,
+        local,
+        folder,
+        ...past,
+        ...ofRegression,
+      },
+    ];
   });
   const lastOf = ({name}: ReplayTask): number => nights.findLastIndex(({replayed}) => replayed?.includes(name));
   return tasks

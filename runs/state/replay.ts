@@ -43,6 +43,7 @@ import {minorOf} from '../../server-core/release/release.ts';
 import {hasRaceDetector} from '../../sim/linux/executable/go-build.ts';
 import type {SmallCase, Trials} from '../causes/found.ts';
 import {shortNameOf} from '../causes/names.ts';
+import type {EarlierBuild} from '../comparison/find-age.ts';
 import type {RunJob} from '../jobs/job.ts';
 import type {JobResult} from '../jobs/job-result.ts';
 import {runJob} from '../jobs/run-job.ts';
@@ -50,6 +51,7 @@ import type {LocalFiles} from '../local-files.ts';
 import {runJobOf} from '../local-files.ts';
 import {type CampaignSpec, SEARCH} from '../spec.ts';
 import {packFunctions} from './executed-functions.ts';
+import {isFixedTonight} from './regression-fixed.ts';
 
 export interface ReplayTask {
   readonly kind: 'replay';
@@ -67,6 +69,8 @@ export interface ReplayTask {
   /** It has passed in an earlier night. */
   readonly isResolved: boolean;
   readonly isRegression?: boolean;
+  /** Of a regression: the kept builds that may have it. */
+  readonly brokenBuilds?: readonly EarlierBuild[] | undefined;
   /** Its cause is a deliberate defect that this campaign does not have. */
   readonly lacksDefect: boolean;
   /** How often new seeds have found it. */
@@ -194,6 +198,10 @@ function findsRaces({overrides}: RunJob): boolean {
 /** Throws InputError if this campaign cannot run the case. */
 export async function replayEarlier(task: ReplayTask): Promise<Replayed> {
   const replay = new SeedsOfReplay(task);
+  const runsIn = async (spec: CampaignSpec): Promise<JobResult[]> =>
+    (await new SeedsOfReplay({...task, spec}).run(replay.seed, false)).map(({result}) => result);
+  const isSame = (finding: Finding): boolean => replay.isSame(finding);
+  if (await isFixedTonight({runsIn, isSame}, task.spec, task.brokenBuilds ?? [])) return {result: 'passes'};
   const replayed = await decide(task, replay);
   return replay.functions.size === 0 ? replayed : {...replayed, executed: packFunctions([...replay.functions])};
 }
