@@ -1,7 +1,7 @@
 // cli/program.ts: the tree of commands and options. Each command loads its code when it runs, so that `--help` is quick.
 import {Argument, Command, Help, Option} from 'commander';
 import {CODE_VERSION} from '../base/code-version.ts';
-import {SETTING_NAMES} from '../cluster/generator/setting-names.ts';
+import {SETTING_NAMES} from '../cluster/protocol/generator/setting-names.ts';
 import {DISK_PARTS} from '../commands/fidelity/disk/places.ts';
 import {addCampaign} from './campaign/campaign-program.ts';
 import {addWorker} from './campaign/worker-program.ts';

@@ -1,5 +1,5 @@
 // driver/callers.go: the callers of a plan with TLS. They make the attempts of one file at the same time, each on a new
-// connection, and print a line of JSON for each. cluster/tls/ chooses the attempts and judges the results.
+// connection, and print a line of JSON for each. cluster/clients/tls/ chooses the attempts and judges the results.
 // They use only Go's own HTTP client, also for gRPC, because a client that retries would hide a refusal.
 
 package main

@@ -1,4 +1,4 @@
-// How the clients of the driver reach members that listen with TLS. cluster/tls/holders.ts writes the files.
+// How the clients of the driver reach members that listen with TLS. cluster/clients/tls/holders.ts writes the files.
 
 package main
 

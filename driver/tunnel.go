@@ -1,4 +1,4 @@
-// driver/tunnel.go: puts TLS around the bytes of etcdsim's own connections (cluster/tls/tunnel.ts). The first line of each
+// driver/tunnel.go: puts TLS around the bytes of etcdsim's own connections (cluster/clients/tls/tunnel.ts). The first line of each
 // names the address, the certificate and the protocol. All that follows is copied in both directions.
 
 package main

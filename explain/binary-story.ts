@@ -4,7 +4,7 @@
 import {join} from 'node:path';
 import {writeText} from '../base/host/files.ts';
 import {InputError} from '../base/input-error.ts';
-import {changedPlaces, withCoverage} from '../cluster/binary/etcd-functions.ts';
+import {changedPlaces, withCoverage} from '../cluster/engines/binary/etcd-functions.ts';
 import {overridesFor, virtualEngineOf} from '../history/engine.ts';
 import {isIndependent} from '../history/findings/independent.ts';
 import {namesOfReleases} from '../history/overrides.ts';

@@ -1,9 +1,9 @@
 // explain/explain-experiment.ts: shrinks an experiment that has failed, and tells its story.
 import {must} from '../base/assert.ts';
+import {Transcript} from '../cluster/control/members/transcript.ts';
 import {StepRecording} from '../cluster/evidence/step-recording.ts';
-import {allMovesOf, disturbs} from '../cluster/experiments/experiment-schema.ts';
-import {heldStacksOf} from '../cluster/experiments/line-traps.ts';
-import {Transcript} from '../cluster/members/transcript.ts';
+import {allMovesOf, disturbs} from '../cluster/probes/experiments/experiment-schema.ts';
+import {heldStacksOf} from '../cluster/probes/experiments/line-traps.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import type {RunSize} from '../reports/story/story.ts';
 import {shrinkText} from '../reports/story/story-text.ts';

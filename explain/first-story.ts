@@ -1,8 +1,8 @@
 // explain/first-story.ts: the story of a failed run as it is, from one replay and without any search. A cause has it from
 // the moment at which it is found. An explanation later replaces it with the story of a smaller run.
 
+import {Transcript} from '../cluster/control/members/transcript.ts';
 import {StepRecording} from '../cluster/evidence/step-recording.ts';
-import {Transcript} from '../cluster/members/transcript.ts';
 import {virtualEngineOf} from '../history/engine.ts';
 import {isRaceOfProgram} from '../history/findings/data-race.ts';
 import type {Finding} from '../history/findings/finding.ts';

@@ -1,7 +1,7 @@
 // The explanation of a finding about a process, with a body that 3.5.16 reads without a limit (#22132).
 import {expect, test} from 'vitest';
 import {findRealBinaries} from '../base/testing/outside.ts';
-import {findBuilds} from '../cluster/binary/find-builds.ts';
+import {findBuilds} from '../cluster/engines/binary/find-builds.ts';
 import {onBuilds} from '../history/engine.ts';
 import {parsePlan} from '../scenarios/plan/plan.ts';
 import {runPlan} from '../scenarios/plan/run-plan.ts';

@@ -2,9 +2,9 @@
 
 import {describe, expect, it} from 'vitest';
 import {findRealBinaries} from '../base/testing/outside.ts';
-import {withView} from '../cluster/binary/current-view.ts';
-import {findBuilds} from '../cluster/binary/find-builds.ts';
-import {RunView} from '../cluster/specification/run-view.ts';
+import {withView} from '../cluster/engines/binary/current-view.ts';
+import {findBuilds} from '../cluster/engines/binary/find-builds.ts';
+import {RunView} from '../cluster/evidence/specification/run-view.ts';
 import {onBuilds} from '../history/engine.ts';
 import {attribute} from '../runs/causes/attribute.ts';
 import {parsePlan} from '../scenarios/plan/plan.ts';

@@ -7,7 +7,7 @@ import {must} from '../base/assert.ts';
 import {isCasePath} from '../base/case-path.ts';
 import {reasonOf} from '../base/host/file-failure.ts';
 import {InputError} from '../base/input-error.ts';
-import {findEtcd} from '../cluster/binary/etcd-binary.ts';
+import {findEtcd} from '../cluster/engines/binary/etcd-binary.ts';
 import {
   type Build,
   binaryOverride,

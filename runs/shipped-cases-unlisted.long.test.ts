@@ -1,7 +1,7 @@
 // Pull requests to etcd run the shipped cases on a build whose release is in no table, which the model's runs never show.
 import {expect, test} from 'vitest';
 import {findUnlistedBinary} from '../base/testing/outside.ts';
-import {findBuilds} from '../cluster/binary/find-builds.ts';
+import {findBuilds} from '../cluster/engines/binary/find-builds.ts';
 import {onBuilds, overridesFor} from '../history/engine.ts';
 import {casesOfAll} from './all.ts';
 import type {Job} from './jobs/job.ts';

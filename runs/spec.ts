@@ -7,7 +7,7 @@ import {z} from 'zod';
 import {must} from '../base/assert.ts';
 import {isCasePath} from '../base/case-path.ts';
 import {fingerprintOf} from '../base/host/fingerprint.ts';
-import {EXPERIMENTS} from '../cluster/experiments/experiment-schema.ts';
+import {EXPERIMENTS} from '../cluster/probes/experiments/experiment-schema.ts';
 import {buildOverride, buildsIn, choiceOf, type PlanOverride, planFileIn} from '../history/overrides.ts';
 import {COST} from '../reports/baseline/cost-summary.ts';
 import {DIFFERENTIAL} from '../reports/baseline/differential-summary.ts';

@@ -1,8 +1,8 @@
 // scenarios/audits.ts: what the step `audit` needs of its plan: a healthy cluster without other clients, and the settings that decide what is right.
 import {SECOND_US} from '../base/time-units.ts';
 import type {Problem} from '../cluster/setup/problems.ts';
+import {type AuditSettings, firstAuditedOf} from '../cluster/setup/steps/audit-settings.ts';
 import {KEY_FILES} from '../cluster/setup/token-key.ts';
-import {type AuditSettings, firstAuditedOf} from '../cluster/steps/audit-settings.ts';
 import type {Engine} from '../history/engine.ts';
 import {parseGoDuration} from '../server-core/auth/go-duration.ts';
 import {isSince, minorOf} from '../server-core/release/release.ts';

@@ -4,12 +4,12 @@
 import {readdirSync, readFileSync} from 'node:fs';
 import {join, resolve} from 'node:path';
 import {describe, expect, test} from 'vitest';
-import type {Fault} from '../cluster/faults/fault-schema.ts';
-import {faultSchema} from '../cluster/faults/fault-schema.ts';
-import {FAILPOINT_ACTIONS} from '../cluster/faults/fault-settings.ts';
+import {WORKLOAD_NAMES} from '../cluster/clients/traffic/traffic-schema.ts';
+import type {Fault} from '../cluster/control/faults/fault-schema.ts';
+import {faultSchema} from '../cluster/control/faults/fault-schema.ts';
+import {FAILPOINT_ACTIONS} from '../cluster/control/faults/fault-settings.ts';
+import {STEP_KINDS} from '../cluster/setup/steps/steps.ts';
 import {KEY_FILES} from '../cluster/setup/token-key.ts';
-import {STEP_KINDS} from '../cluster/steps/steps.ts';
-import {WORKLOAD_NAMES} from '../cluster/traffic/traffic-schema.ts';
 import {onBuilds, overridesFor} from '../history/engine.ts';
 import {buildOverride} from '../history/overrides.ts';
 import {RPCS} from '../server-core/etcdserverpb/rpc.ts';
@@ -188,7 +188,7 @@ describe('flags of etcd', () => {
   });
 });
 
-/** Users and roles are changed by verb: cluster/traffic/workloads/user-admin.ts. */
+/** Users and roles are changed by verb: cluster/clients/traffic/workloads/user-admin.ts. */
 const callsByVerb = (method: string, text: string): boolean =>
   method.startsWith('/etcdserverpb.Auth/') && text.includes(`'${method.slice('/etcdserverpb.Auth/'.length)}',`);
 
@@ -196,7 +196,13 @@ const callsByVerb = (method: string, text: string): boolean =>
 const isAudited = (method: string, text: string): boolean => text.includes(`('${method.split('.').at(-1)}', `);
 
 test('clients or operators call every RPC', () => {
-  const folders = ['cluster/traffic', 'cluster/operator', 'scenarios/audit', 'cluster/etcdctl', 'server-core/client'];
+  const folders = [
+    'cluster/clients/traffic',
+    'cluster/operator',
+    'scenarios/audit',
+    'cluster/protocol/etcdctl',
+    'server-core/client',
+  ];
   const text = folders
     .flatMap((folder) =>
       readdirSync(join(ROOT, folder), {recursive: true, encoding: 'utf8'}).map((path) => join(ROOT, folder, path)),

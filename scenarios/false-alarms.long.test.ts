@@ -1,10 +1,10 @@
 // Runs of correct members that were reported by mistake. Each test has a plan that aims at a rare order of events, and shows that it occurred.
 import {describe, expect, test, vi} from 'vitest';
+import {REMOVED_DURING_STATUS} from '../cluster/control/members/process-failure.ts';
 import {RecordedClient} from '../cluster/evidence/recorded-client.ts';
 import {ReplicatedParts} from '../cluster/evidence/replicated-parts.ts';
 import {StepRecording} from '../cluster/evidence/step-recording.ts';
 import {callOf} from '../cluster/evidence/translate.ts';
-import {REMOVED_DURING_STATUS} from '../cluster/members/process-failure.ts';
 import type {KvStep} from '../history/operation.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {ERR_PROPOSAL_DROPPED, ERR_TIMEOUT, ERR_UNHEALTHY} from '../server-core/rpctypes/errors.ts';

@@ -1,6 +1,6 @@
 // The scenario faults-in-steps interrupts what an operator does: within a few seeds a fault has started in every kind of step that it is meant for.
 import {expect, test} from 'vitest';
-import type {StepKind} from '../cluster/steps/steps.ts';
+import type {StepKind} from '../cluster/setup/steps/steps.ts';
 import {parsePlan} from './plan/plan.ts';
 import {runPlan} from './plan/run-plan.ts';
 import {runScenario} from './run-scenario.ts';

@@ -1,7 +1,7 @@
 // A binary that joins a cluster can exit for a good reason.
 import {test} from 'vitest';
 import {findCurrentBinaries} from '../base/testing/outside.ts';
-import {findBuilds} from '../cluster/binary/find-builds.ts';
+import {findBuilds} from '../cluster/engines/binary/find-builds.ts';
 import {onBuilds} from '../history/engine.ts';
 import {passUntil} from './testing/plans.ts';
 

@@ -2,7 +2,7 @@
 
 import {hashText} from '../base/digest.ts';
 import {InputError, OptionError} from '../base/input-error.ts';
-import {hasUsers} from '../cluster/traffic/users.ts';
+import {hasUsers} from '../cluster/clients/traffic/users.ts';
 import {clientOf, type Engine, engineOf, releasesWithBinary} from '../history/engine.ts';
 import type {PlanOverride} from '../history/overrides.ts';
 import {buildsIn, hasNoExemptions, planFileIn, settingsIn} from '../history/overrides.ts';

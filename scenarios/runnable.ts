@@ -2,7 +2,7 @@
 // having tested what its name says, so it is refused before it runs.
 import {InputError, MissingProgram} from '../base/input-error.ts';
 import {SECOND_US} from '../base/time-units.ts';
-import {obstacleTo} from '../cluster/faults/fault-needs.ts';
+import {obstacleTo} from '../cluster/control/faults/fault-needs.ts';
 import {clientOf, type Engine, engineOf, MODEL, offers, optionForBinary} from '../history/engine.ts';
 import {type PlanOverride, planFileIn} from '../history/overrides.ts';
 import {checkRelease} from '../server-core/release/released.ts';

@@ -2,7 +2,7 @@
 import type * as fc from 'fast-check';
 import {InputError} from '../base/input-error.ts';
 import {similarNames} from '../base/nearest.ts';
-import {EXPERIMENTS} from '../cluster/experiments/experiment-schema.ts';
+import {EXPERIMENTS} from '../cluster/probes/experiments/experiment-schema.ts';
 import type {Engine} from '../history/engine.ts';
 import type {IntermediaryChoice} from '../history/through.ts';
 import type {Plan} from './plan/plan.ts';

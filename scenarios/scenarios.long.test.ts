@@ -2,7 +2,7 @@
 
 import {describe, expect, test} from 'vitest';
 import {InputError} from '../base/input-error.ts';
-import {isClientFaultKind} from '../cluster/faults/fault-settings.ts';
+import {isClientFaultKind} from '../cluster/control/faults/fault-settings.ts';
 import {findPlant} from '../cluster/plants.ts';
 import {decodeRunRecord, encodeRunRecord} from '../history/record-text.ts';
 import {firstDifference} from '../sim/trace.ts';

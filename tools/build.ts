@@ -58,7 +58,7 @@ for (const name of Object.keys(PROGRAMS))
   await writeFile(join(DIST, `${name}.js`), name === 'index' ? libraryText(exported) : programText(name));
 await writeTemplates(DIST);
 await writeFile(join(DIST, COMMIT_FILE), commitIn(ROOT));
-await cp(join(ROOT, 'cluster/proto'), join(DIST, 'proto'), {recursive: true});
+await cp(join(ROOT, 'cluster/protocol/proto'), join(DIST, 'proto'), {recursive: true});
 writeDeclarations(join(DIST, 'types'));
 // Node lets CommonJS require a module. tsc with `module: node16` does not allow that, and wants declarations that are CommonJS.
 writeDeclarations(join(DIST, 'types-require'));

@@ -3,7 +3,7 @@
 //   node tools/drivers.ts [RELEASE...]
 import {dirname} from 'node:path';
 import {CURRENT_RELEASES} from '../base/testing/outside.ts';
-import {findBuildWithDriver} from '../cluster/binary/driver/testing/with-driver.ts';
+import {findBuildWithDriver} from '../cluster/engines/binary/driver/testing/with-driver.ts';
 
 const named = process.argv.slice(2);
 for (const release of CURRENT_RELEASES.filter((one) => named.length === 0 || named.includes(one))) {

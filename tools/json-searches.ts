@@ -10,7 +10,7 @@ const OF_PATTERN = ['test', 'exec'];
 /** It decides nothing: it prints JSON for a shell, and cuts the text where it has marked the place of a variable. */
 const PRINTS_TEMPLATE = 'explain/bug-report/gateway.ts';
 
-const ADVICE = 'use scenarios/plan/walk-plan.ts, cluster/requests/request-contents.ts or base/nested-fields.ts';
+const ADVICE = 'use scenarios/plan/walk-plan.ts, cluster/clients/requests/request-contents.ts or base/nested-fields.ts';
 
 type Node = ESTree.Node;
 

@@ -8,8 +8,8 @@ import {InputError} from '../base/input-error.ts';
 import {workOfThread} from '../base/work.ts';
 import {targetsOf} from '../cli/campaign/campaign-targets.ts';
 import {EXIT_OK} from '../cli/exit-code.ts';
-import {withCoverage} from '../cluster/binary/etcd-functions.ts';
-import {findBuilds} from '../cluster/binary/find-builds.ts';
+import {withCoverage} from '../cluster/engines/binary/etcd-functions.ts';
+import {findBuilds} from '../cluster/engines/binary/find-builds.ts';
 import {onBuilds, overridesFor} from '../history/engine.ts';
 import {
   nameInTable,

@@ -10,7 +10,7 @@ import {isProductCode, isTestCode, type SourceFile, type TidyFinding} from './so
 const DETERMINISTIC = ['base', 'history', 'sim', 'server-core', 'checkers', 'scenarios'];
 /** All of cluster/ runs on fibers, except for what finds binaries, starts real processes or reads the .proto files. */
 const DETERMINISTIC_IN_CLUSTER =
-  /^cluster\/(?!binary\/|real\/|generator\/codec\.ts)|^commands\/fidelity\/conformance\//;
+  /^cluster\/(?!engines\/(?:binary|real)\/|protocol\/generator\/codec\.ts)|^commands\/fidelity\/conformance\//;
 
 /** A name, and what to use in its place. */
 const BANNED: readonly {readonly pattern: RegExp; readonly instead: string; readonly except?: string}[] = [

@@ -7,7 +7,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {setTimeout as sleep} from 'node:timers/promises';
 import {fileURLToPath} from 'node:url';
-import {startEtcd} from '../cluster/real/start-etcd.ts';
+import {startEtcd} from '../cluster/engines/real/start-etcd.ts';
 import type {OldExchange, OldRequest, OldResponse} from '../commands/fidelity/conformance/testing/old-steps.ts';
 import {
   OLD_MEMBER,

@@ -3,7 +3,7 @@ import {chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs
 import {join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
 import {findCurrentBinaries, findRealBinaries} from '../../base/testing/outside.ts';
-import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
 import {onBuilds, overridesFor} from '../../history/engine.ts';
 import {planFileOverride} from '../../history/overrides.ts';
 import {compareFailure} from '../../runs/baseline/runs/compare-failure.ts';

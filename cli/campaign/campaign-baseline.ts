@@ -2,7 +2,7 @@
 
 import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
-import {locateBuild} from '../../cluster/binary/build-file.ts';
+import {locateBuild} from '../../cluster/engines/binary/build-file.ts';
 import {type Build, buildsIn, nameOfBuild, type PlanOverride} from '../../history/overrides.ts';
 import {counted} from '../../reports/format.ts';
 import {haveSamePrograms} from '../../runs/baseline/build-copies.ts';

@@ -4,7 +4,7 @@ import {relative, sep} from 'node:path';
 import {isCasePath, listedName} from '../../base/case-path.ts';
 import {readText} from '../../base/host/files.ts';
 import {InputError, SetupProblem} from '../../base/input-error.ts';
-import {EXPERIMENTS} from '../../cluster/experiments/experiment-schema.ts';
+import {EXPERIMENTS} from '../../cluster/probes/experiments/experiment-schema.ts';
 import {clientOf, engineOf, offers, releasesWithBinary} from '../../history/engine.ts';
 import {type PlanOverride, planFileIn, settingsIn} from '../../history/overrides.ts';
 import {releasesIn} from '../../library/file/release-range.ts';

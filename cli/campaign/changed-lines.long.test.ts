@@ -3,7 +3,7 @@ import {readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
 import {findCurrentBinaries} from '../../base/testing/outside.ts';
-import {withCoverage} from '../../cluster/binary/etcd-functions.ts';
+import {withCoverage} from '../../cluster/engines/binary/etcd-functions.ts';
 import {runCase} from '../../library/run/simulate.ts';
 import {planText} from '../../scenarios/testing/plans.ts';
 import {tableOf} from '../../sim/linux/executable/go-table.ts';

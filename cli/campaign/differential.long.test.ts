@@ -3,7 +3,7 @@ import {mkdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
 import {findCurrentBinaries} from '../../base/testing/outside.ts';
-import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
 import {batchesOf} from '../../runs/baseline/differential/batches.ts';
 import {runScripts} from '../../runs/baseline/differential/run-scripts.ts';
 import {scriptsOfVersions} from '../../runs/baseline/differential/tables/versions.ts';

@@ -5,9 +5,9 @@ import {appendFileSync, existsSync, readdirSync, readFileSync, renameSync, rmSyn
 import {dirname, join} from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {findCurrentBinaries, findGo} from '../../base/testing/outside.ts';
-import {DRIVER_NAME, sha256Of} from '../../cluster/binary/build-file.ts';
-import {DRIVER_SOURCE} from '../../cluster/binary/driver/driver-file.ts';
-import {writeSmallCheckout} from '../../cluster/binary/driver/testing/small-checkout.ts';
+import {DRIVER_NAME, sha256Of} from '../../cluster/engines/binary/build-file.ts';
+import {DRIVER_SOURCE} from '../../cluster/engines/binary/driver/driver-file.ts';
+import {writeSmallCheckout} from '../../cluster/engines/binary/driver/testing/small-checkout.ts';
 import {findSources} from '../../commands/debug/sources.ts';
 import {buildsIn} from '../../history/overrides.ts';
 import {tableOf} from '../../sim/linux/executable/go-table.ts';

@@ -4,9 +4,9 @@
 import {join} from 'node:path';
 import {askGit} from '../../base/host/git.ts';
 import {InputError} from '../../base/input-error.ts';
-import {sha256Of} from '../../cluster/binary/build-file.ts';
-import {checkoutOf} from '../../cluster/binary/driver/etcd-checkout.ts';
-import {functionsOf} from '../../cluster/binary/etcd-functions.ts';
+import {sha256Of} from '../../cluster/engines/binary/build-file.ts';
+import {checkoutOf} from '../../cluster/engines/binary/driver/etcd-checkout.ts';
+import {functionsOf} from '../../cluster/engines/binary/etcd-functions.ts';
 import {carriedAccepts} from '../../commands/pull-request/carried-accepts.ts';
 import {type Change, readChange} from '../../commands/pull-request/change.ts';
 import {type Build, buildsIn, nameOfBuild, type PlanOverride} from '../../history/overrides.ts';

@@ -2,7 +2,7 @@
 // reports them.
 
 import {printable} from '../../base/printable.ts';
-import {findEtcd} from '../../cluster/binary/etcd-binary.ts';
+import {findEtcd} from '../../cluster/engines/binary/etcd-binary.ts';
 import type {Address} from '../../commands/campaign/queue/postgres-address.ts';
 import {Database} from '../../commands/campaign/queue/postgres-database.ts';
 import {serveCampaigns} from '../../commands/campaign/queue/postgres-serving.ts';

@@ -4,8 +4,8 @@
 import {existsSync} from 'node:fs';
 import {threadsOfMachine} from '../../base/host/pool.ts';
 import {InputError} from '../../base/input-error.ts';
-import {type EtcdBinary, findEtcd} from '../../cluster/binary/etcd-binary.ts';
-import type {Setting} from '../../cluster/generator/settings.ts';
+import {type EtcdBinary, findEtcd} from '../../cluster/engines/binary/etcd-binary.ts';
+import type {Setting} from '../../cluster/protocol/generator/settings.ts';
 import {type Comparison, compareSeed, type WrittenCase} from '../../commands/fidelity/compare/compare.ts';
 import {type Difference, show, showOp} from '../../commands/fidelity/compare/difference.ts';
 import {RULES, rulesLines} from '../../commands/fidelity/compare/rules.ts';

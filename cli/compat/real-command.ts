@@ -1,7 +1,7 @@
 // cli/compat/real-command.ts: `etcdsim real …`: the comparison of `run … --compare`, with the options and the JSON document of etcdsim 0.1.
 import {randomInt} from 'node:crypto';
 import {InputError} from '../../base/input-error.ts';
-import {joiningNames} from '../../cluster/steps/steps.ts';
+import {joiningNames} from '../../cluster/setup/steps/steps.ts';
 import type {BothWorlds, WorldRun} from '../../commands/fidelity/compare-worlds.ts';
 import {comparisonOf, runInBothWorlds} from '../../commands/fidelity/compare-worlds.ts';
 import {readPlan} from '../../runs/jobs/plan-file.ts';

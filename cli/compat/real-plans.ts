@@ -2,9 +2,9 @@
 
 import {InputError, OptionError} from '../../base/input-error.ts';
 import {Random} from '../../base/random.ts';
-import type {Fault} from '../../cluster/faults/fault-schema.ts';
-import type {Step} from '../../cluster/steps/steps.ts';
-import {joinersOf} from '../../cluster/steps/steps.ts';
+import type {Fault} from '../../cluster/control/faults/fault-schema.ts';
+import type {Step} from '../../cluster/setup/steps/steps.ts';
+import {joinersOf} from '../../cluster/setup/steps/steps.ts';
 import type {RollingOptions} from '../../scenarios/operations/paths.ts';
 import {checkDowngradePath, checkUpgradePath, downgradeSteps, rollingSteps} from '../../scenarios/operations/paths.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';

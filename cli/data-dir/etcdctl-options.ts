@@ -2,7 +2,7 @@
 import {createPrivateKey, X509Certificate} from 'node:crypto';
 import {readFileSync} from 'node:fs';
 import {InputError} from '../../base/input-error.ts';
-import type {Endpoint} from '../../cluster/real/endpoint.ts';
+import type {Endpoint} from '../../cluster/engines/real/endpoint.ts';
 import type {Login} from '../../deployment/examination/live/read-cluster.ts';
 import {parseDuration} from '../../server-core/server/flag-values.ts';
 import {parseTimeLimitMs} from '../options/values.ts';

@@ -3,10 +3,10 @@
 import {existsSync} from 'node:fs';
 import {delimiter, dirname, resolve} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
-import {releaseFolder, releaseNamed} from '../../cluster/binary/binary-cache.ts';
-import {BINARIES_VARIABLE, otherPlaces} from '../../cluster/binary/build-file.ts';
-import {findBuilds, type GivenBuild} from '../../cluster/binary/find-builds.ts';
-import {goNoticesOf} from '../../cluster/binary/go-notices.ts';
+import {releaseFolder, releaseNamed} from '../../cluster/engines/binary/binary-cache.ts';
+import {BINARIES_VARIABLE, otherPlaces} from '../../cluster/engines/binary/build-file.ts';
+import {findBuilds, type GivenBuild} from '../../cluster/engines/binary/find-builds.ts';
+import {goNoticesOf} from '../../cluster/engines/binary/go-notices.ts';
 import {pathOfBinary, pathOfRelease} from '../../deployment/binaries/given-binary.ts';
 import {type Build, buildOverride, nameOfBuild, type PlanOverride} from '../../history/overrides.ts';
 import {versionOf} from '../../server-core/release/release.ts';

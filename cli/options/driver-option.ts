@@ -6,7 +6,7 @@ import {
   type FoundDriver,
   type GivenEtcd,
   withDriver,
-} from '../../cluster/binary/driver/find-driver.ts';
+} from '../../cluster/engines/binary/driver/find-driver.ts';
 import {buildOverride, choiceOf, type PlanOverride} from '../../history/overrides.ts';
 import {usesDriver} from '../../history/uses-driver.ts';
 import {planOrRecord, readPlan} from '../../runs/jobs/plan-file.ts';

@@ -3,7 +3,7 @@
 import {copyFileSync, existsSync, mkdirSync, renameSync} from 'node:fs';
 import {basename, dirname, join, resolve} from 'node:path';
 import {explained} from '../../base/host/file-failure.ts';
-import {sha256Of} from '../../cluster/binary/build-file.ts';
+import {sha256Of} from '../../cluster/engines/binary/build-file.ts';
 
 /** cmd/go builds each package in a folder of its own, such as /tmp/go-build123/b001. */
 const BUILT_BY_GO = /\/go-build\d+\/b\d+\/(?:exe\/)?[^/]+$/;

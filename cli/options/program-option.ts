@@ -1,7 +1,7 @@
 // cli/options/program-option.ts: the Go program after `--` of `etcdsim run` and `etcdsim campaign`, with its options.
 import {InputError} from '../../base/input-error.ts';
-import {goNoticesOf} from '../../cluster/binary/go-notices.ts';
-import {inspectProgram, needsBinary} from '../../cluster/binary/program-file.ts';
+import {goNoticesOf} from '../../cluster/engines/binary/go-notices.ts';
+import {inspectProgram, needsBinary} from '../../cluster/engines/binary/program-file.ts';
 import {type GoProgram, nameOfProgram, REPLICAS_MAX} from '../../history/go-program.ts';
 import {buildsIn, type PlanOverride, programIn, programOverride} from '../../history/overrides.ts';
 import {DEFAULT_OUT} from '../output/default-out.ts';

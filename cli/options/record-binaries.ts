@@ -12,7 +12,7 @@ import {
   rememberProgram,
   requireGoProgram,
   sha256Of,
-} from '../../cluster/binary/build-file.ts';
+} from '../../cluster/engines/binary/build-file.ts';
 import {ETCD, programsOf, type RecordedProgram, startedIn} from '../../explain/fix/record-programs.ts';
 import {type Replacement, replacePrograms, untestableClient} from '../../explain/fix/replace-programs.ts';
 import {requireSameProcessor} from '../../explain/repeat/other-processor.ts';

@@ -6,7 +6,7 @@ import {must} from '../../base/assert.ts';
 import {readText, requireFolder, writeText} from '../../base/host/files.ts';
 import {makeFolder} from '../../base/host/write-file.ts';
 import {InputError} from '../../base/input-error.ts';
-import {requireSupervisor} from '../../cluster/binary/build-file.ts';
+import {requireSupervisor} from '../../cluster/engines/binary/build-file.ts';
 import {carriedAccepts} from '../../commands/pull-request/carried-accepts.ts';
 import {type Change, hasCode, readChange} from '../../commands/pull-request/change.ts';
 import {type CiJob, ciJobOf} from '../../commands/pull-request/ci-job.ts';

@@ -3,7 +3,7 @@
 import {readText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import type {LoggedLine} from '../../cluster/model/simulated-options.ts';
+import type {LoggedLine} from '../../cluster/engines/model/simulated-options.ts';
 import {formatLogLine} from '../../deployment/files/log-format.ts';
 import {playRecord} from '../../explain/repeat/repeat-record.ts';
 import {engineOf, offers} from '../../history/engine.ts';

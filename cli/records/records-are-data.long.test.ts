@@ -4,7 +4,7 @@ import {cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync} fr
 import {join} from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
-import {supervisedOutput} from '../../cluster/binary/build-file.ts';
+import {supervisedOutput} from '../../cluster/engines/binary/build-file.ts';
 import {newFolder} from '../testing/campaigns.ts';
 
 const PROGRAM = join(import.meta.dirname, '../../bin/etcdsim');

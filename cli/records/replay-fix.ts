@@ -6,7 +6,7 @@ import {reasonOf} from '../../base/host/file-failure.ts';
 import {writeText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
-import {locateProgram} from '../../cluster/binary/program-file.ts';
+import {locateProgram} from '../../cluster/engines/binary/program-file.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
 import {codeOfPlaces, type FoundPlaces, findPlaces, heldPlacesOf, lostPlace} from '../../explain/fix/moved-places.ts';
 import {withReplacement} from '../../explain/fix/other-build.ts';

@@ -4,8 +4,8 @@ import {appendFileSync, cpSync, readFileSync, rmSync, writeFileSync} from 'node:
 import {join, resolve} from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {findCurrentBinaries, findGo} from '../../base/testing/outside.ts';
-import {sha256Of} from '../../cluster/binary/build-file.ts';
-import {functionSpecOf} from '../../cluster/binary/etcd-functions.ts';
+import {sha256Of} from '../../cluster/engines/binary/build-file.ts';
+import {functionSpecOf} from '../../cluster/engines/binary/etcd-functions.ts';
 import {findPlace, withPlaces} from '../../explain/fix/moved-places.ts';
 import {runCaseAgain} from '../../library/file/run-file.ts';
 import {linesOf} from '../../sim/linux/traps/corresponding-lines.ts';

@@ -4,7 +4,7 @@ import {appendFileSync, cpSync, readdirSync, readFileSync, symlinkSync, writeFil
 import {delimiter, join} from 'node:path';
 import {afterEach, beforeEach, describe, expect, test, vi} from 'vitest';
 import {findCurrentBinaries, findRealBinaries} from '../../base/testing/outside.ts';
-import {BINARIES_VARIABLE, sha256Of} from '../../cluster/binary/build-file.ts';
+import {BINARIES_VARIABLE, sha256Of} from '../../cluster/engines/binary/build-file.ts';
 import {readFound} from '../../runs/causes/found.ts';
 import {readManifest} from '../../runs/output/manifest.ts';
 import {readState} from '../../runs/state/state.ts';

@@ -4,7 +4,7 @@ import {copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync} from 'node
 import {join} from 'node:path';
 import {afterAll, describe, expect, test} from 'vitest';
 import {findCurrentBinaries, findUnlistedBinary} from '../../base/testing/outside.ts';
-import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
 import {onBuilds, overridesFor} from '../../history/engine.ts';
 import {replayEarlier} from '../../runs/state/replay.ts';
 import {fakeSpec} from '../../runs/testing/fake-shards.ts';

@@ -1,8 +1,8 @@
 // cli/run/bisect-download.ts: `etcdsim bisect --download`: gets the binary of each release that the cases run on or start.
 
 import {InputError} from '../../base/input-error.ts';
-import {releaseFolder} from '../../cluster/binary/binary-cache.ts';
-import {requireSupervisor} from '../../cluster/binary/build-file.ts';
+import {releaseFolder} from '../../cluster/engines/binary/binary-cache.ts';
+import {requireSupervisor} from '../../cluster/engines/binary/build-file.ts';
 import {isCached} from '../../deployment/binaries/cache-entry.ts';
 import {MissingRelease} from '../../deployment/binaries/download-release.ts';
 import {isSupervisable} from '../../deployment/binaries/get-release.ts';

@@ -5,8 +5,8 @@ import {join} from 'node:path';
 import {afterAll, beforeAll, describe, expect, test, vi} from 'vitest';
 import {buildGo} from '../../base/testing/go-build.ts';
 import {findGo, findKubernetes, findRealBinaries} from '../../base/testing/outside.ts';
-import {findBuilds} from '../../cluster/binary/find-builds.ts';
-import {inspectProgram} from '../../cluster/binary/program-file.ts';
+import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
+import {inspectProgram} from '../../cluster/engines/binary/program-file.ts';
 import {playRecord} from '../../explain/repeat/repeat-record.ts';
 import {onBuilds, overridesFor} from '../../history/engine.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
@@ -65,7 +65,7 @@ describe.runIf(go !== undefined && binary !== undefined)('a Go program next to b
 
   beforeAll(() => {
     buildGo(go, join(ROOT, 'docs/examples/programs'), ['test', '-c', '-vet=off', '-o', join(cwd, 'tickets.test')]);
-    buildGo(go, join(ROOT, 'cluster/binary/testing'), ['build', '-o', join(cwd, 'needs'), 'needs.go']);
+    buildGo(go, join(ROOT, 'cluster/engines/binary/testing'), ['build', '-o', join(cwd, 'needs'), 'needs.go']);
     writeFileSync(join(cwd, 'plan.json'), planText(PLAN));
     writeFileSync(join(cwd, 'value.txt'), btoa('from a file'));
   });

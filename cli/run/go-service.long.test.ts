@@ -5,9 +5,9 @@ import {join} from 'node:path';
 import {afterAll, beforeAll, describe, expect, test, vi} from 'vitest';
 import {buildGo} from '../../base/testing/go-build.ts';
 import {findGo, findRealBinaries} from '../../base/testing/outside.ts';
-import {findBuilds} from '../../cluster/binary/find-builds.ts';
-import {ONLY_FOR_MEMBERS} from '../../cluster/faults/fault-scope.ts';
-import {writeCertificate} from '../../cluster/real/certificate.ts';
+import {ONLY_FOR_MEMBERS} from '../../cluster/control/faults/fault-scope.ts';
+import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
+import {writeCertificate} from '../../cluster/engines/real/certificate.ts';
 import {onBuilds, overridesFor} from '../../history/engine.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import {runCaseFile} from '../../library/file/run-file.ts';
@@ -38,7 +38,7 @@ describe.runIf(go !== undefined && binary !== undefined)('a Go program', () => {
   beforeAll(() => {
     cpSync(join(ROOT, 'docs/examples/programs'), cwd, {recursive: true});
     buildGo(go, cwd, ['build', '-o', 'candidate/candidate', './candidate']);
-    buildGo(go, join(ROOT, 'cluster/binary/testing'), ['build', '-o', join(cwd, 'needs'), 'needs.go']);
+    buildGo(go, join(ROOT, 'cluster/engines/binary/testing'), ['build', '-o', join(cwd, 'needs'), 'needs.go']);
   });
 
   test('the case of docs/programs.md finds two leaders, and one if they ask etcd', async () => {

@@ -4,7 +4,7 @@ import {join} from 'node:path';
 import {afterAll, describe, expect, test, vi} from 'vitest';
 import {buildGo} from '../../base/testing/go-build.ts';
 import {findGo, findRealBinaries} from '../../base/testing/outside.ts';
-import {supervisedOutput} from '../../cluster/binary/build-file.ts';
+import {supervisedOutput} from '../../cluster/engines/binary/build-file.ts';
 import {runCase} from '../../library/run/simulate.ts';
 import {newFolder, start} from '../testing/campaigns.ts';
 
@@ -80,7 +80,7 @@ describe.runIf(binary !== undefined)('a binary', () => {
 });
 
 test.runIf(go !== undefined)('a program in FIPS mode gets its entropy, and the same each time', () => {
-  const source = readFileSync(join(ROOT, 'cluster/binary/testing/fips.go'), 'utf8');
+  const source = readFileSync(join(ROOT, 'cluster/engines/binary/testing/fips.go'), 'utf8');
   for (const [name, directive] of [
     ['plain', ''],
     ['fips', '//go:debug fips140=on\n'],

@@ -2,10 +2,10 @@
 import {Command} from 'commander';
 import {afterEach, expect, test} from 'vitest';
 import {Random} from '../../base/random.ts';
-import {reservePorts} from '../../cluster/real/free-ports.ts';
-import {MemberNetwork} from '../../cluster/real/member-network.ts';
-import {PORTS_VARIABLE} from '../../cluster/real/port-range.ts';
-import {canFindOwners} from '../../cluster/real/socket-owners.ts';
+import {reservePorts} from '../../cluster/engines/real/free-ports.ts';
+import {MemberNetwork} from '../../cluster/engines/real/member-network.ts';
+import {PORTS_VARIABLE} from '../../cluster/engines/real/port-range.ts';
+import {canFindOwners} from '../../cluster/engines/real/socket-owners.ts';
 import {addRealTime} from '../options/options.ts';
 import {makeProgram} from '../program.ts';
 import {addPorts} from './ports-option.ts';

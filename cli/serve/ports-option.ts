@@ -1,7 +1,7 @@
 // cli/serve/ports-option.ts: `--ports`, which every command with `--real-time` has.
 import {type Command, Option} from 'commander';
 import {InputError} from '../../base/input-error.ts';
-import {PORTS_VARIABLE, parsePorts} from '../../cluster/real/port-range.ts';
+import {PORTS_VARIABLE, parsePorts} from '../../cluster/engines/real/port-range.ts';
 
 /** Adds the option to this command and to all below it that can start real members. */
 export function addPorts(command: Command): void {

@@ -6,11 +6,11 @@ import {readFileSync} from 'node:fs';
 import {type AddressInfo, createServer, type Server, type Socket} from 'node:net';
 import {join} from 'node:path';
 import {setTimeout as sleepMs} from 'node:timers/promises';
-import {writeCertificate} from '../../cluster/real/certificate.ts';
-import {childEnvironment} from '../../cluster/real/direct.ts';
-import {call, type Endpoint} from '../../cluster/real/endpoint.ts';
-import {reservePorts} from '../../cluster/real/free-ports.ts';
-import {plainFlags, startEtcd} from '../../cluster/real/start-etcd.ts';
+import {writeCertificate} from '../../cluster/engines/real/certificate.ts';
+import {childEnvironment} from '../../cluster/engines/real/direct.ts';
+import {call, type Endpoint} from '../../cluster/engines/real/endpoint.ts';
+import {reservePorts} from '../../cluster/engines/real/free-ports.ts';
+import {plainFlags, startEtcd} from '../../cluster/engines/real/start-etcd.ts';
 import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
 
 export const PROGRAM = join(import.meta.dirname, '../../bin/etcdsim');

@@ -1,8 +1,8 @@
 // cli/upgrade/upgrade-endpoints.ts: `etcdsim upgrade --endpoints`: a running cluster is read, and perhaps gives the snapshot.
 import {join} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
-import {startWatchdog} from '../../cluster/binary/watchdog.ts';
-import {folderOnDisk} from '../../cluster/real/temporary-root.ts';
+import {startWatchdog} from '../../cluster/engines/binary/watchdog.ts';
+import {folderOnDisk} from '../../cluster/engines/real/temporary-root.ts';
 import {type LiveCluster, readCluster, saveSnapshot} from '../../deployment/examination/live/read-cluster.ts';
 import type {EtcdctlGiven} from '../data-dir/etcdctl-options.ts';
 import {connectionsOf} from '../data-dir/etcdctl-options.ts';

@@ -2,7 +2,7 @@
 // to its disk and its log. Recording them changes no event.
 import {type GoFrame, MOMENTS} from '../../sim/function-traps.ts';
 import type {Machine} from '../../sim/machine.ts';
-import type {CurrentStep} from '../steps/steps.ts';
+import type {CurrentStep} from '../setup/steps/steps.ts';
 import {AWAITED_STATE_NAMES, type AwaitedState, type AwaitedStates} from './awaited-states.ts';
 
 interface Moment {

@@ -4,8 +4,8 @@ import {WireError} from '../../base/wire.ts';
 import type {Message} from '../../server-core/raftpb/types.ts';
 import type {SimNetwork} from '../../sim/network.ts';
 import type {Side} from '../../sim/network-connection.ts';
-import {ProtocolError} from '../wire/byte-queue.ts';
-import {PeerConnection} from '../wire/peer-connection.ts';
+import {ProtocolError} from '../protocol/wire/byte-queue.ts';
+import {PeerConnection} from '../protocol/wire/peer-connection.ts';
 
 export interface PeerListener {
   /** Does a member of the cluster under test run on this host? */

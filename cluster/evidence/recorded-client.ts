@@ -13,7 +13,7 @@ import type {User} from '../../server-core/client/credentials.ts';
 import type {AuthenticateRequest} from '../../server-core/etcdserverpb/auth-messages.ts';
 import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
 import type {RpcError} from '../../server-core/rpctypes/error.ts';
-import {readSnapshot} from '../etcdctl/commands.ts';
+import {readSnapshot} from '../protocol/etcdctl/commands.ts';
 import {recordSnapshot} from './received-snapshot.ts';
 import {type Caller, callOutcomeOf, logCall, RecordedRenewals, recordCall, recordMemberWrites} from './record-call.ts';
 import {RecordedWatcher} from './recorded-watcher.ts';

@@ -1,8 +1,8 @@
 // cluster/evidence/v2-writes.ts: records the changes of the v2 API that are not those of a plain key, for the check of migrations.
 // Their methods are `HTTP/PUT` and so on. The other checks of the v2 API know only the requests for plain keys, which are `V2/PUT` and so on.
 import {fromUtf8Text} from '../../base/byte-string.ts';
-import type {HttpAnswer} from '../etcdctl/commands.ts';
-import {jsonOf, type V2Request} from '../etcdctl/v2-commands.ts';
+import type {HttpAnswer} from '../protocol/etcdctl/commands.ts';
+import {jsonOf, type V2Request} from '../protocol/etcdctl/v2-commands.ts';
 import type {Recorder} from './recorder.ts';
 
 const KEYS = /^\/v2\/keys(\/[^?]*)/;

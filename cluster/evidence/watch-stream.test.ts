@@ -4,7 +4,7 @@ import {checkRun} from '../../checkers/check-run.ts';
 import {timelineEventSchema} from '../../history/timeline-schema.ts';
 import {responseHeader} from '../../server-core/etcdserverpb/header-message.ts';
 import {watchCreateRequest, watchRequest, watchResponse} from '../../server-core/etcdserverpb/watch-messages.ts';
-import {RecordedWatches} from '../outside/history-watches.ts';
+import {RecordedWatches} from '../clients/outside/history-watches.ts';
 import {Recorder} from './recorder.ts';
 
 const create = watchRequest.make({create: watchCreateRequest.make({key: 'a', startRevision: 1})});

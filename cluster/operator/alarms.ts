@@ -4,8 +4,8 @@ import type {Fiber} from '../../base/env/fiber.ts';
 import type {StepFailure} from '../../history/findings/step-failure.ts';
 import type {AlarmMember, AlarmResponse} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import {alarmRequest} from '../../server-core/etcdserverpb/maintenance-messages.ts';
-import {command, listMembers, rejection} from '../etcdctl/commands.ts';
-import {untilMet} from '../members/expectations.ts';
+import {untilMet} from '../control/members/expectations.ts';
+import {command, listMembers, rejection} from '../protocol/etcdctl/commands.ts';
 import type {WriteOptions} from './operator-writes.ts';
 
 const ALARM = '/etcdserverpb.Maintenance/Alarm';

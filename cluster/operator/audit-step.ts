@@ -7,7 +7,7 @@ import type {Evidence} from '../../history/findings/rule.ts';
 import type {AuditAt} from '../../history/findings/rules/audit.ts';
 import type {StepFailure} from '../../history/findings/step-failure.ts';
 import type {Recorder} from '../evidence/recorder.ts';
-import type {Step, StepOf} from '../steps/steps.ts';
+import type {Step, StepOf} from '../setup/steps/steps.ts';
 
 /** The cluster, as the operator hands it to an audit. */
 export interface OperatedCluster {

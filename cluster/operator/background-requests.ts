@@ -17,12 +17,12 @@ import {
 } from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import type {RangeResponse} from '../../server-core/etcdserverpb/types.ts';
 import {putRequest, rangeRequest} from '../../server-core/etcdserverpb/types.ts';
-import {clientAddress} from '../etcdctl/commands.ts';
 import {startRecording} from '../evidence/record-watch.ts';
 import {RecordedClient} from '../evidence/recorded-client.ts';
 import {recordWatch} from '../evidence/recorded-watcher.ts';
 import type {ClusterPort} from '../port.ts';
-import type {StepOf} from '../steps/steps.ts';
+import {clientAddress} from '../protocol/etcdctl/commands.ts';
+import type {StepOf} from '../setup/steps/steps.ts';
 import {nextClientNumber} from './operator-writes.ts';
 import {KEYS} from './read-history.ts';
 

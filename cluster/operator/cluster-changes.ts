@@ -45,12 +45,12 @@ import {
   ERR_UNHEALTHY,
 } from '../../server-core/rpctypes/errors.ts';
 import {DEADLINE_EXCEEDED} from '../../server-core/rpctypes/grpc-errors.ts';
-import {command, listMembers, rejection} from '../etcdctl/commands.ts';
-import type {V2Outcome} from '../etcdctl/v2-commands.ts';
-import {changeV2Members, leadsV2, listV2Members} from '../etcdctl/v2-commands.ts';
+import {versionsOf} from '../control/members/expectations.ts';
 import type {Removals} from '../evidence/removals.ts';
-import {versionsOf} from '../members/expectations.ts';
-import type {StepOf} from '../steps/steps.ts';
+import {command, listMembers, rejection} from '../protocol/etcdctl/commands.ts';
+import type {V2Outcome} from '../protocol/etcdctl/v2-commands.ts';
+import {changeV2Members, leadsV2, listV2Members} from '../protocol/etcdctl/v2-commands.ts';
+import type {StepOf} from '../setup/steps/steps.ts';
 
 /** Pause of the operator before it repeats a call. */
 const AGAIN_US = 500_000;

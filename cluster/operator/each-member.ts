@@ -11,8 +11,8 @@ import type {RangeResponse} from '../../server-core/etcdserverpb/types.ts';
 import {rangeRequest} from '../../server-core/etcdserverpb/types.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
-import {COMMAND_TIMEOUT_US, command} from '../etcdctl/commands.ts';
-import {missingHealth} from '../members/expectations.ts';
+import {missingHealth} from '../control/members/expectations.ts';
+import {COMMAND_TIMEOUT_US, command} from '../protocol/etcdctl/commands.ts';
 import type {Endpoint} from './health.ts';
 
 /** From here on, the status has the applied index and the role. */

@@ -1,7 +1,7 @@
 // cluster/operator/execute-step.ts: the one executor of the steps that operate a cluster, for plans and for served
 // clusters. These differ only in their hands: supervised.ts, and commands/serve/control/operator-steps.ts.
 import {unreachable} from '../../base/assert.ts';
-import type {StepOf} from '../steps/steps.ts';
+import type {StepOf} from '../setup/steps/steps.ts';
 import {addMember, type Hands, type OperatedMember, promoteMember, removeMember, type Work} from './procedures.ts';
 
 const OPERATING_KINDS = [

@@ -8,8 +8,7 @@ import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {HTTP_CHANGES} from '../../server-core/release/ledger/http.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import {ERR_USER_EMPTY} from '../../server-core/rpctypes/errors.ts';
-import {COMMAND_TIMEOUT_US, command} from '../etcdctl/commands.ts';
-import type {MemberLister} from '../members/expectations.ts';
+import type {MemberLister} from '../control/members/expectations.ts';
 import {
   missingClusterVersion,
   missingHealth,
@@ -17,7 +16,8 @@ import {
   missingReleases,
   missingStorageVersion,
   untilMet,
-} from '../members/expectations.ts';
+} from '../control/members/expectations.ts';
+import {COMMAND_TIMEOUT_US, command} from '../protocol/etcdctl/commands.ts';
 
 /** A member that should run. */
 export interface Endpoint {

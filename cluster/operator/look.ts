@@ -9,11 +9,11 @@ import type {User} from '../../server-core/client/credentials.ts';
 import type {StatusResponse} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import {statusRequest} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
-import {command, curl} from '../etcdctl/commands.ts';
-import type {MemberLister} from '../members/expectations.ts';
-import {clusterVersionWanted, versionsOf} from '../members/expectations.ts';
-import type {Member} from '../members/members.ts';
+import type {MemberLister} from '../control/members/expectations.ts';
+import {clusterVersionWanted, versionsOf} from '../control/members/expectations.ts';
+import type {Member} from '../control/members/members.ts';
 import type {ClusterPort} from '../port.ts';
+import {command, curl} from '../protocol/etcdctl/commands.ts';
 
 /** What one member reports. Fields that do not apply are empty. */
 export interface MemberLook {

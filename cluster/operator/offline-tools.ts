@@ -10,11 +10,11 @@ import type {BackupLack, StepFailure} from '../../history/findings/step-failure.
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {V2_TOOL_CHANGES} from '../../server-core/release/ledger/v2-tools.ts';
 import {isOf0} from '../../server-core/release/release.ts';
-import {LOOK_EVERY_US} from '../members/expectations.ts';
-import type {Members} from '../members/members.ts';
+import {LOOK_EVERY_US} from '../control/members/expectations.ts';
+import type {Members} from '../control/members/members.ts';
 import type {ClusterPort, MigrateSpec, RestoreSpec} from '../port.ts';
 import {ToolInterrupted} from '../port.ts';
-import type {StepOf} from '../steps/steps.ts';
+import type {StepOf} from '../setup/steps/steps.ts';
 
 export interface MemberMachines {
   readonly port: ClusterPort;

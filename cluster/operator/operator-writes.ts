@@ -6,9 +6,9 @@ import {sleepUs} from '../../base/env/fiber.ts';
 import type {StepFailure} from '../../history/findings/step-failure.ts';
 import type {KvRequest} from '../../history/operation.ts';
 import {Client} from '../../server-core/client/client.ts';
-import {clientAddress} from '../etcdctl/commands.ts';
 import type {Recorder} from '../evidence/recorder.ts';
 import {callOf, outcomeOf} from '../evidence/translate.ts';
+import {clientAddress} from '../protocol/etcdctl/commands.ts';
 
 /** A key that differs from those of the traffic, k1, k2, …, and is outside the ranges that it reads. */
 const KEY = 'operator';

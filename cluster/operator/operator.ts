@@ -15,13 +15,19 @@ import {describeStepFailure, subjectOf} from '../../history/findings/step-failur
 import {stepNote} from '../../history/notes.ts';
 import {describeStep} from '../../history/operator-step.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
-import {saveSnapshot} from '../etcdctl/commands.ts';
-import {clusterVersionWanted, describeMember, LOOK_EVERY_US, missingHealth, untilMet} from '../members/expectations.ts';
-import type {Members} from '../members/members.ts';
-import {Member} from '../members/members.ts';
+import {
+  clusterVersionWanted,
+  describeMember,
+  LOOK_EVERY_US,
+  missingHealth,
+  untilMet,
+} from '../control/members/expectations.ts';
+import type {Members} from '../control/members/members.ts';
+import {Member} from '../control/members/members.ts';
 import type {ClusterPort} from '../port.ts';
-import type {CurrentStep, Step, StepOf} from '../steps/steps.ts';
-import {joinersOf, nameInStep} from '../steps/steps.ts';
+import {saveSnapshot} from '../protocol/etcdctl/commands.ts';
+import type {CurrentStep, Step, StepOf} from '../setup/steps/steps.ts';
+import {joinersOf, nameInStep} from '../setup/steps/steps.ts';
 import {disarmAlarms, raiseAlarm, waitForCorruptAlarm} from './alarms.ts';
 import type {RunAudit, WrongAnswer} from './audit-step.ts';
 import {BackgroundRequests} from './background-requests.ts';

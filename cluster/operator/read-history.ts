@@ -8,13 +8,13 @@ import type {WatchLog} from '../../history/watch-log.ts';
 import type {RangeResponse} from '../../server-core/etcdserverpb/types.ts';
 import {rangeRequest} from '../../server-core/etcdserverpb/types.ts';
 import {knownFieldsOf} from '../../server-core/mvcc/known-fields.ts';
-import {COMMAND_TIMEOUT_US, clientAddress, rejection} from '../etcdctl/commands.ts';
+import {maySend} from '../clients/traffic/workloads/known-defects.ts';
+import {untilMet} from '../control/members/expectations.ts';
 import {startRecording} from '../evidence/record-watch.ts';
 import {RecordedClient} from '../evidence/recorded-client.ts';
 import {recordWatch} from '../evidence/recorded-watcher.ts';
-import {untilMet} from '../members/expectations.ts';
 import type {ClusterPort} from '../port.ts';
-import {maySend} from '../traffic/workloads/known-defects.ts';
+import {COMMAND_TIMEOUT_US, clientAddress, rejection} from '../protocol/etcdctl/commands.ts';
 import {nextClientNumber} from './operator-writes.ts';
 
 /** Keys of readers and writers, and those with leases. */

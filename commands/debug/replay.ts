@@ -5,7 +5,7 @@ import type {Readable} from 'node:stream';
 import {fileURLToPath} from 'node:url';
 import {starterOf, workerNamed} from '../../base/host/pool.ts';
 import {InputError} from '../../base/input-error.ts';
-import type {Watchdog} from '../../cluster/binary/watchdog.ts';
+import type {Watchdog} from '../../cluster/engines/binary/watchdog.ts';
 import type {Lifetime, StopPlace} from '../../sim/linux/debugger/debug-session.ts';
 
 export interface ReplayJob {

@@ -1,8 +1,8 @@
 // commands/diagnose/mistaken-deployment.ts: starts binaries with mistakes that the options of a case would reject.
 import type {KeyObject} from 'node:crypto';
-import {argumentsOf} from '../../cluster/binary/real-flags.ts';
-import {derivedKey} from '../../cluster/binary/x509/derived-key.ts';
-import {issued, type Limits} from '../../cluster/binary/x509/reissue.ts';
+import {argumentsOf} from '../../cluster/engines/binary/real-flags.ts';
+import {derivedKey} from '../../cluster/engines/binary/x509/derived-key.ts';
+import {issued, type Limits} from '../../cluster/engines/binary/x509/reissue.ts';
 import type {Deployment, Launch, MemberStart} from '../../cluster/setup/deployment.ts';
 import {formsIn} from '../../server-core/release/flag-forms.ts';
 import type {BadCertificate, Mistake} from './trouble.ts';

@@ -2,7 +2,7 @@
 
 import {Pool, workerNamed} from '../../base/host/pool.ts';
 import type {JobCounter} from '../../base/host/user-output.ts';
-import {SECTOR_DAMAGES} from '../../cluster/faults/file-roles.ts';
+import {SECTOR_DAMAGES} from '../../cluster/control/faults/file-roles.ts';
 import type {DataFiles, Written} from './disk/bench.ts';
 import type {DiskFailure, Phase, Prepared} from './disk/cells.ts';
 import {PHASES, runCell} from './disk/cells.ts';

@@ -1,11 +1,11 @@
 // Every setting has the effect that it is for, and two simulated clusters with different seeds agree in it.
 import {expect, test} from 'vitest';
-import {fixedCall, reference} from '../../cluster/generator/arbitraries.ts';
-import type {CallSequence, Op} from '../../cluster/generator/call-sequence.ts';
-import {drawPlan} from '../../cluster/generator/draw-plan.ts';
-import {featuresOf} from '../../cluster/generator/features.ts';
-import {SETTING_NAMES} from '../../cluster/generator/setting-names.ts';
-import {type Setting, settingOf} from '../../cluster/generator/settings.ts';
+import {fixedCall, reference} from '../../cluster/protocol/generator/arbitraries.ts';
+import type {CallSequence, Op} from '../../cluster/protocol/generator/call-sequence.ts';
+import {drawPlan} from '../../cluster/protocol/generator/draw-plan.ts';
+import {featuresOf} from '../../cluster/protocol/generator/features.ts';
+import {SETTING_NAMES} from '../../cluster/protocol/generator/setting-names.ts';
+import {type Setting, settingOf} from '../../cluster/protocol/generator/settings.ts';
 import type {Run} from './compare/run.ts';
 import {compare, world} from './testing/compared-worlds.ts';
 

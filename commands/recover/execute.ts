@@ -4,7 +4,7 @@ import {must, unreachable} from '../../base/assert.ts';
 import {concatBytes} from '../../base/byte-string.ts';
 import {bytesOf, type FileData, imageOf} from '../../base/env/file-image.ts';
 import {toMemberId} from '../../base/ids.ts';
-import {DATA_DIR} from '../../cluster/members/member-program.ts';
+import {DATA_DIR} from '../../cluster/control/members/member-program.ts';
 import type {RestoreSpec} from '../../cluster/port.ts';
 import {DATABASE} from '../../deployment/examination/inputs/inputs.ts';
 import {type Contents, contentsIn, readBuckets} from '../../deployment/examination/stored/contents.ts';

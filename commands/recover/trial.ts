@@ -1,7 +1,7 @@
 // commands/recover/trial.ts: one recovery on copies of the inputs, on the model, a binary or real servers.
 import {InvariantError, must} from '../../base/assert.ts';
 import type {FileData} from '../../base/env/file-image.ts';
-import type {MemberData} from '../../cluster/model/simulated-options.ts';
+import type {MemberData} from '../../cluster/engines/model/simulated-options.ts';
 import {databaseOf, filesForStart} from '../../deployment/examination/inputs/inputs.ts';
 import {isFailureInMember, UnsimulatedData} from '../../deployment/files/unsimulated-data.ts';
 import {TlsFiles} from '../../deployment/on-binaries/tls-files.ts';

@@ -1,7 +1,7 @@
 // commands/stress/trial.ts: one run of a test as the work of a thread: plain data in, and plain data out.
 
-import {filesOfComputer} from '../../cluster/binary/checkout-files.ts';
-import {locateProgram} from '../../cluster/binary/program-file.ts';
+import {filesOfComputer} from '../../cluster/engines/binary/checkout-files.ts';
+import {locateProgram} from '../../cluster/engines/binary/program-file.ts';
 import {runTest, type TestObservers, type TestOutcome, type TestRun} from '../../scenarios/go-test/run-test.ts';
 import {type GoTable, tableOf} from '../../sim/linux/executable/go-table.ts';
 import {ownFunctionsOf, type ReachedPlace, watchPlaces} from './places.ts';

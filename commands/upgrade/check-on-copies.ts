@@ -1,7 +1,7 @@
 // commands/upgrade/check-on-copies.ts: the routes of an answer on real servers with copies of the user's data, to see whether they agree with the simulation.
 import {workerNamed} from '../../base/host/pool.ts';
-import {findEtcd} from '../../cluster/binary/etcd-binary.ts';
-import type {MemberData} from '../../cluster/model/simulated-options.ts';
+import {findEtcd} from '../../cluster/engines/binary/etcd-binary.ts';
+import type {MemberData} from '../../cluster/engines/model/simulated-options.ts';
 import {isReplacedOnCopies} from '../../deployment/rehearsal/copy-flags.ts';
 import type {RehearsalFailure} from '../../deployment/rehearsal/job.ts';
 import type {LoadResult} from '../../deployment/rehearsal/load.ts';

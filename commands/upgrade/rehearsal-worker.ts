@@ -1,6 +1,6 @@
 // commands/upgrade/rehearsal-worker.ts: the first process in the namespace of a rehearsal (rehearsal/rehearse.ts). When it ends, the kernel ends all members.
 import {json} from 'node:stream/consumers';
-import {NotIsolated} from '../../cluster/real/namespace.ts';
+import {NotIsolated} from '../../cluster/engines/real/namespace.ts';
 import {siteOf} from '../../deployment/rehearsal/copy-site.ts';
 import type {RehearsalJob, RehearsalResult} from '../../deployment/rehearsal/job.ts';
 import {loadAfter} from '../../deployment/rehearsal/load.ts';

@@ -1,7 +1,7 @@
 // Answers to "is this upgrade safe?" that are known from upstream's reports and from real servers. Only a part of the settings, to be quick.
 
 import {expect, test} from 'vitest';
-import type {MemberData} from '../../cluster/model/simulated-options.ts';
+import type {MemberData} from '../../cluster/engines/model/simulated-options.ts';
 import type {Stage} from '../../deployment/steps/route.ts';
 import {alternatives, alternativesFrom, mergedRoute, pathThrough} from '../../deployment/steps/route.ts';
 import type {Allowed, Method} from '../../deployment/steps/setting.ts';

@@ -4,7 +4,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterEach, beforeEach, expect, test, vi} from 'vitest';
 import {InputError} from '../../base/input-error.ts';
-import {cacheFolder, releaseFolder, releaseNamed} from '../../cluster/binary/binary-cache.ts';
+import {cacheFolder, releaseFolder, releaseNamed} from '../../cluster/engines/binary/binary-cache.ts';
 import {newestOf} from '../../server-core/release/released.ts';
 import {downloadRelease, MissingRelease} from './download-release.ts';
 import {getRelease} from './get-release.ts';

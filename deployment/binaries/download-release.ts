@@ -7,7 +7,7 @@ import {join} from 'node:path';
 import type {UserOutput} from '../../base/host/user-output.ts';
 import {InputError} from '../../base/input-error.ts';
 import {LIMITS, limitText} from '../../base/limits.ts';
-import {releaseFolder} from '../../cluster/binary/binary-cache.ts';
+import {releaseFolder} from '../../cluster/engines/binary/binary-cache.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import {HOST} from '../../sim/linux/processors/processors.ts';
 import {unpack} from '../files/archive.ts';

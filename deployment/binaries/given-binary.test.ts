@@ -17,7 +17,7 @@ import {zipSync} from 'fflate';
 import {afterEach, beforeEach, describe, expect, onTestFinished, test, vi} from 'vitest';
 import {InputError} from '../../base/input-error.ts';
 import {LIMITS} from '../../base/limits.ts';
-import {cacheFolder} from '../../cluster/binary/binary-cache.ts';
+import {cacheFolder} from '../../cluster/engines/binary/binary-cache.ts';
 import {HOST, PROCESSORS} from '../../sim/linux/processors/processors.ts';
 import {pathOfBinary} from './given-binary.ts';
 import {readImageFacts} from './image-facts.ts';

@@ -3,8 +3,8 @@
 import {accessSync, constants, existsSync, statSync} from 'node:fs';
 import {join} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
-import {releaseNamed} from '../../cluster/binary/binary-cache.ts';
-import {requireSupervisor} from '../../cluster/binary/build-file.ts';
+import {releaseNamed} from '../../cluster/engines/binary/binary-cache.ts';
+import {requireSupervisor} from '../../cluster/engines/binary/build-file.ts';
 import {formatOf, isArchive} from '../files/file-format.ts';
 import type {DownloadOutput} from './download-release.ts';
 import {getRelease} from './get-release.ts';

@@ -15,7 +15,7 @@ import {basename, join} from 'node:path';
 import {Readable} from 'node:stream';
 import {pipeline} from 'node:stream/promises';
 import {z} from 'zod';
-import {cacheFolder} from '../../cluster/binary/binary-cache.ts';
+import {cacheFolder} from '../../cluster/engines/binary/binary-cache.ts';
 import {archiveError, isTar, tarBytes, unpack} from '../files/archive.ts';
 import {formatOf} from '../files/file-format.ts';
 import {temporaryFolder} from '../files/temporary-folder.ts';

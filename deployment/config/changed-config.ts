@@ -1,6 +1,6 @@
 // deployment/config/changed-config.ts: the configuration that a member needs for another release, and what that release does with the unchanged one.
 import {must} from '../../base/assert.ts';
-import {tlsRefusal} from '../../cluster/tls/flag-conflicts.ts';
+import {tlsRefusal} from '../../cluster/clients/tls/flag-conflicts.ts';
 import {flagsWith} from '../../server-core/release/flag-forms.ts';
 import type {UserFlags} from '../steps/flags.ts';
 import {formsByFlag, refusalOf} from '../steps/flags.ts';

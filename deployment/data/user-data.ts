@@ -4,7 +4,7 @@ import {must} from '../../base/assert.ts';
 import type {FileData} from '../../base/env/file-image.ts';
 import {groupBy} from '../../base/group-by.ts';
 import {InputError} from '../../base/input-error.ts';
-import type {MemberData} from '../../cluster/model/simulated-options.ts';
+import type {MemberData} from '../../cluster/engines/model/simulated-options.ts';
 import type {ImportedDir, ImportedMember} from '../../server-core/datadir/import-dir.ts';
 import {kindOf} from '../../server-core/datadir/inspect.ts';
 import {filesOfOtherMember} from '../../server-core/datadir/other-member.ts';

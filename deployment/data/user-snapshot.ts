@@ -1,7 +1,7 @@
 // deployment/data/user-snapshot.ts: the cluster from which a snapshot file was saved: its facts, and members that start on its database.
 import type {MemberId} from '../../base/ids.ts';
 import {InputError} from '../../base/input-error.ts';
-import type {MemberData} from '../../cluster/model/simulated-options.ts';
+import type {MemberData} from '../../cluster/engines/model/simulated-options.ts';
 import {shortId} from '../../server-core/datadir/db-content.ts';
 import {standInFiles} from '../../server-core/datadir/stand-in.ts';
 import type {StoredMember, StoredState} from '../../server-core/datadir/stored-state.ts';

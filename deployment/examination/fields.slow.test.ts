@@ -5,7 +5,7 @@ import {join} from 'node:path';
 import {gunzipSync} from 'node:zlib';
 import {beforeAll, expect, onTestFinished, test} from 'vitest';
 import {fromBytes, sizeWithoutZeros, toBytes} from '../../base/byte-string.ts';
-import {sharedCodec} from '../../cluster/generator/codec.ts';
+import {sharedCodec} from '../../cluster/protocol/generator/codec.ts';
 import {runCase} from '../../library/run/simulate.ts';
 import {readDb} from '../../server-core/datadir/db-file.ts';
 import {runImmediately} from '../../server-core/datadir/immediate.ts';

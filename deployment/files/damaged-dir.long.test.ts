@@ -8,7 +8,7 @@ import {findRealBinaries} from '../../base/testing/outside.ts';
 import {dataDirImportCommand} from '../../cli/data-dir/data-dir-import.ts';
 import {dataDirInspectCommand} from '../../cli/data-dir/data-dir-inspect.ts';
 import {upgradeCommand} from '../../cli/upgrade/upgrade-command.ts';
-import {reasonIn} from '../../cluster/binary/last-words.ts';
+import {reasonIn} from '../../cluster/engines/binary/last-words.ts';
 import type {Member} from '../../library/run/member.ts';
 import type {Context} from '../../library/run/simulate.ts';
 import {runCase} from '../../library/run/simulate.ts';

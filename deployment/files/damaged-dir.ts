@@ -1,9 +1,9 @@
 // deployment/files/damaged-dir.ts: what etcd will do on a damaged data directory. A simulated member starts on it and logs etcd's own last message, which
 // users can search for. `upgrade`, `data-dir import` and `data-dir inspect` say the same.
-import {lastWordsIn, reasonIn} from '../../cluster/binary/last-words.ts';
-import type {LoggedLine} from '../../cluster/model/simulated-options.ts';
+import {lastWordsIn, reasonIn} from '../../cluster/engines/binary/last-words.ts';
+import type {LoggedLine} from '../../cluster/engines/model/simulated-options.ts';
+import {SimulatedCluster} from '../../cluster/engines/simulated/simulated-cluster.ts';
 import type {MemberEnd} from '../../cluster/port.ts';
-import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
 import type {VirtualEngine} from '../../history/engine.ts';
 import {pathBelow} from '../../server-core/datadir/inspect.ts';
 import type {Damage} from '../../server-core/datadir/wal-dump.ts';

@@ -1,6 +1,6 @@
 // deployment/files/log-format.ts: a member's log line as its release writes it: capnslog's text up to 3.3 and by default in 3.4, zap's JSON from 3.5 on.
 // etcd: pkg/logutil/zap.go; capnslog's PrettyFormatter; raft/logger.go. Seen on 3.3.25, 3.4.20, 3.5.16, 3.6.14 and 3.7.1.
-import type {LoggedLine} from '../../cluster/model/simulated-options.ts';
+import type {LoggedLine} from '../../cluster/engines/model/simulated-options.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import type {LogLevel, LogLine} from '../../server-core/server/member-log.ts';
 

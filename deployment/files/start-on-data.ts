@@ -2,7 +2,7 @@
 // member runs on its own machine with the addresses of its peer URLs, so several may share a host.
 import {join} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
-import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
+import {SimulatedCluster} from '../../cluster/engines/simulated/simulated-cluster.ts';
 import type {ImportedDir} from '../../server-core/datadir/import-dir.ts';
 import type {DbReport} from '../../server-core/datadir/inspect.ts';
 import {inspectFiles} from '../../server-core/datadir/inspect.ts';

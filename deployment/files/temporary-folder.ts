@@ -2,7 +2,7 @@
 import {mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
-import {startRemover} from '../../cluster/binary/watchdog.ts';
+import {startRemover} from '../../cluster/engines/binary/watchdog.ts';
 
 const folders: string[] = [];
 

@@ -1,5 +1,5 @@
 // deployment/on-binaries/member-settings.ts: the user's settings for one member on one release of a route.
-import type {MemberData} from '../../cluster/model/simulated-options.ts';
+import type {MemberData} from '../../cluster/engines/model/simulated-options.ts';
 import {flagsWith} from '../../server-core/release/flag-forms.ts';
 import type {MemberConfig} from '../config/member-config.ts';
 import {changesOnRoute, flagsOfConfigs} from '../config/on-route.ts';

@@ -2,7 +2,7 @@
 // members verify JWTs with a key of etcdsim, so the stored users stay as they are. Every release from 3.2 on has RS256.
 import {createPublicKey, type KeyObject} from 'node:crypto';
 import type {FileImage} from '../../base/env/file-image.ts';
-import {derivedKey, signatureOf} from '../../cluster/binary/x509/derived-key.ts';
+import {derivedKey, signatureOf} from '../../cluster/engines/binary/x509/derived-key.ts';
 import {authRevisionIn} from './auth-revision.ts';
 
 export const ROOT_NOTE = 'Our clients were root by a JWT, so --auth-token was replaced. Your users were not changed.';

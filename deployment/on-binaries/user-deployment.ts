@@ -2,7 +2,7 @@
 // addresses and certificates.
 import {isIP} from 'node:net';
 import {addressOf, hostOf} from '../../base/address.ts';
-import type {MemberData} from '../../cluster/model/simulated-options.ts';
+import type {MemberData} from '../../cluster/engines/model/simulated-options.ts';
 import type {Deployment, Launch, MemberStart} from '../../cluster/setup/deployment.ts';
 import {hasPeerTls} from '../../cluster/setup/peer-tls.ts';
 import {KEY_FILES, OWN_KEY, withOwnKeys} from '../../cluster/setup/token-key.ts';

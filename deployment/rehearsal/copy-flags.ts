@@ -1,5 +1,5 @@
 // deployment/rehearsal/copy-flags.ts: which of the user's flags a member on a copy gets. None may name a file or a socket of the real member.
-import type {CertificateFiles} from '../../cluster/real/certificate.ts';
+import type {CertificateFiles} from '../../cluster/engines/real/certificate.ts';
 import {ALWAYS_GIVEN} from '../../cluster/setup/environment.ts';
 import {hasFlagNamed} from '../../server-core/release/flags.ts';
 import {flagsInScope} from '../../server-core/server/qualify-flags.ts';

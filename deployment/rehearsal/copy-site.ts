@@ -2,11 +2,11 @@
 // runs inside the network namespace only.
 import {closeSync, existsSync, fstatSync, openSync, readSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {writeCertificate} from '../../cluster/real/certificate.ts';
-import {hostOf, portOf} from '../../cluster/real/endpoint.ts';
-import {LOOPBACK} from '../../cluster/real/member-processes.ts';
-import {occupy} from '../../cluster/real/namespace.ts';
-import type {PrivateSite} from '../../cluster/real/private-site.ts';
+import {writeCertificate} from '../../cluster/engines/real/certificate.ts';
+import {hostOf, portOf} from '../../cluster/engines/real/endpoint.ts';
+import {LOOPBACK} from '../../cluster/engines/real/member-processes.ts';
+import {occupy} from '../../cluster/engines/real/namespace.ts';
+import type {PrivateSite} from '../../cluster/engines/real/private-site.ts';
 import {flagsWith} from '../../server-core/release/flag-forms.ts';
 import {rootToken, rootTokenFlag} from '../on-binaries/root-token.ts';
 import {formsInUse} from '../steps/flags.ts';

@@ -1,7 +1,7 @@
 // deployment/rehearsal/job.ts: what the command and the process inside the network namespace send each other, as JSON.
 
-import type {MemberData} from '../../cluster/model/simulated-options.ts';
-import type {Namespaces} from '../../cluster/real/namespace.ts';
+import type {MemberData} from '../../cluster/engines/model/simulated-options.ts';
+import type {Namespaces} from '../../cluster/engines/real/namespace.ts';
 import type {Walk} from '../steps/walk.ts';
 import type {LoadResult} from './load.ts';
 

@@ -1,6 +1,6 @@
 // The guards of a rehearsal, which need no real server.
 import {expect, test} from 'vitest';
-import {requireIsolated} from '../../cluster/real/namespace.ts';
+import {requireIsolated} from '../../cluster/engines/real/namespace.ts';
 import {flagsOfCopy} from './copy-flags.ts';
 import {requireIsolation} from './rehearse.ts';
 

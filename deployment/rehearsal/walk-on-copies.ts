@@ -1,8 +1,8 @@
 // deployment/rehearsal/walk-on-copies.ts: one upgrade (walk.ts) inside the network namespace, as a result of `--check`.
 
-import type {MemberData} from '../../cluster/model/simulated-options.ts';
-import {isPortTaken} from '../../cluster/real/free-ports.ts';
-import type {PrivateSite} from '../../cluster/real/private-site.ts';
+import type {MemberData} from '../../cluster/engines/model/simulated-options.ts';
+import {isPortTaken} from '../../cluster/engines/real/free-ports.ts';
+import type {PrivateSite} from '../../cluster/engines/real/private-site.ts';
 import {withOwnNames} from '../steps/own-names.ts';
 import {failureOf} from '../steps/walk.ts';
 import type {Copy, RehearsalFailure, RehearsalJob} from './job.ts';

@@ -3,10 +3,10 @@
 
 import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
+import type {FlagRefusal} from '../../cluster/clients/tls/flag-conflicts.ts';
+import {tlsRefusal} from '../../cluster/clients/tls/flag-conflicts.ts';
 import {ALWAYS_GIVEN} from '../../cluster/setup/environment.ts';
 import {configOfFlags} from '../../cluster/setup/start-flags.ts';
-import type {FlagRefusal} from '../../cluster/tls/flag-conflicts.ts';
-import {tlsRefusal} from '../../cluster/tls/flag-conflicts.ts';
 import type {FlagForm} from '../../server-core/release/flag-forms.ts';
 import {flagsWith, formsIn, formsOf} from '../../server-core/release/flag-forms.ts';
 import {flagNamed, hasFlagNamed} from '../../server-core/release/flags.ts';

@@ -1,5 +1,5 @@
 // deployment/steps/on-data.ts: how one simulated upgrade begins on copies of the user's data directories, and what these must still serve after each move.
-import type {MemberData} from '../../cluster/model/simulated-options.ts';
+import type {MemberData} from '../../cluster/engines/model/simulated-options.ts';
 import {finding} from '../../history/findings/finding.ts';
 import type {Cluster} from '../../library/run/cluster.ts';
 import type {AlarmType} from '../../server-core/etcdserverpb/maintenance-messages.ts';

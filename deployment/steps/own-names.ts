@@ -1,5 +1,5 @@
 // deployment/steps/own-names.ts: a failure with the names that the members have in the user's cluster.
-import type {MemberData} from '../../cluster/model/simulated-options.ts';
+import type {MemberData} from '../../cluster/engines/model/simulated-options.ts';
 import type {WalkFailure} from './failure.ts';
 
 export function withOwnNames(failure: WalkFailure, data: readonly MemberData[] = []): WalkFailure {

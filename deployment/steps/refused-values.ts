@@ -1,6 +1,6 @@
 // deployment/steps/refused-values.ts: values with which etcd exits, but which a simulated member takes or never sees.
 // etcd: embed.Config.Validate, setupLogging. deployment/config/rules.long.test.ts compares it with real binaries.
-import type {FlagRefusal} from '../../cluster/tls/flag-conflicts.ts';
+import type {FlagRefusal} from '../../cluster/clients/tls/flag-conflicts.ts';
 import {hasFlagNamed} from '../../server-core/release/flags.ts';
 import {isSince} from '../../server-core/release/release.ts';
 

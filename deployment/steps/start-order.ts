@@ -1,6 +1,6 @@
 // deployment/steps/start-order.ts: the first start of members on copies of the user's data directories.
 import {SECOND_US} from '../../base/time-units.ts';
-import type {MemberData} from '../../cluster/model/simulated-options.ts';
+import type {MemberData} from '../../cluster/engines/model/simulated-options.ts';
 import type {Cluster} from '../../library/run/cluster.ts';
 import type {Member} from '../../library/run/member.ts';
 import {StepFailed} from '../../library/run/step-failed.ts';

@@ -1,7 +1,7 @@
 // deployment/steps/steps.ts: what an operator does in an upgrade, as one list of data. execute.ts executes it, and instructions.ts prints it.
 // What only the simulation does (the past of the cluster, clients, crashes, the examination) is in walk.ts.
 
-import {clusterVersionWanted} from '../../cluster/members/expectations.ts';
+import {clusterVersionWanted} from '../../cluster/control/members/expectations.ts';
 import {hopOf} from '../../scenarios/operations/paths.ts';
 import {isOn} from '../../server-core/release/ledger/change.ts';
 import {RESTORE_CHANGES} from '../../server-core/release/ledger/restore.ts';

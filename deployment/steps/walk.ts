@@ -3,7 +3,7 @@
 
 import {must} from '../../base/assert.ts';
 import {bytesOf, type FileData} from '../../base/env/file-image.ts';
-import type {MemberData} from '../../cluster/model/simulated-options.ts';
+import type {MemberData} from '../../cluster/engines/model/simulated-options.ts';
 import {ownCondition} from '../../explain/cause/own-condition.ts';
 import {finding} from '../../history/findings/finding.ts';
 import type {RuleName} from '../../history/findings/rules.ts';

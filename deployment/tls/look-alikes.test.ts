@@ -1,8 +1,8 @@
 // A look-alike differs from its original only in the key and the signature.
 import {X509Certificate} from 'node:crypto';
 import {expect, test} from 'vitest';
-import {derivedKey, kindOf} from '../../cluster/binary/x509/derived-key.ts';
-import {issued} from '../../cluster/binary/x509/reissue.ts';
+import {derivedKey, kindOf} from '../../cluster/engines/binary/x509/derived-key.ts';
+import {issued} from '../../cluster/engines/binary/x509/reissue.ts';
 import {certificateFaults} from '../../commands/upgrade/tls/certificate-faults.ts';
 import {authority, certificate, NOW, named} from '../../commands/upgrade/tls/testing/certificates.ts';
 import {LookAlikes} from './look-alikes.ts';

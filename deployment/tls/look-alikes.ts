@@ -2,8 +2,8 @@
 // chain that holds or is broken among the originals is so among the look-alikes.
 import type {KeyObject, X509Certificate} from 'node:crypto';
 import {InputError} from '../../base/input-error.ts';
-import {derivedKey, type KeyKind, kindOf} from '../../cluster/binary/x509/derived-key.ts';
-import {type Issuer, issued, reissued} from '../../cluster/binary/x509/reissue.ts';
+import {derivedKey, type KeyKind, kindOf} from '../../cluster/engines/binary/x509/derived-key.ts';
+import {type Issuer, issued, reissued} from '../../cluster/engines/binary/x509/reissue.ts';
 
 export interface Identity {
   /** Its own certificate first. */

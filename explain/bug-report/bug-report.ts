@@ -1,10 +1,10 @@
 // explain/bug-report/bug-report.ts: the minimal reproduction of a failure as a report for etcd's maintainers: Markdown
 // with commands, and a Go test. If neither can show the failure, the report says why and gives the replay.
 
+import {Transcript} from '../../cluster/control/members/transcript.ts';
 import {StepRecording} from '../../cluster/evidence/step-recording.ts';
-import {EXPERIMENTS} from '../../cluster/experiments/experiment-schema.ts';
-import {heldStacksOf} from '../../cluster/experiments/line-traps.ts';
-import {Transcript} from '../../cluster/members/transcript.ts';
+import {EXPERIMENTS} from '../../cluster/probes/experiments/experiment-schema.ts';
+import {heldStacksOf} from '../../cluster/probes/experiments/line-traps.ts';
 import {clientOf, type VirtualEngine, virtualEngineOf} from '../../history/engine.ts';
 import {checkNamed} from '../../history/findings/checks.ts';
 import {isRace} from '../../history/findings/data-race.ts';

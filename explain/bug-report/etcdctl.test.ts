@@ -1,7 +1,7 @@
 // A command sends exactly its request. What etcdctl cannot send has none, and goes to the gateway.
 
 import {expect, test} from 'vitest';
-import type {Fields} from '../../cluster/generator/bindings.ts';
+import type {Fields} from '../../cluster/protocol/generator/bindings.ts';
 import {etcdctlCommand} from './etcdctl.ts';
 import {gatewayBody, gatewayPath} from './gateway.ts';
 import {goMessage} from './go-literal.ts';

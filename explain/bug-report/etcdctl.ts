@@ -1,7 +1,7 @@
 // explain/bug-report/etcdctl.ts: the etcdctl command that sends exactly a given request, if there is one.
 
-import {type Fields, fieldsOf, textOf} from '../../cluster/generator/bindings.ts';
-import type {Plain} from '../../cluster/generator/codec.ts';
+import {type Fields, fieldsOf, textOf} from '../../cluster/protocol/generator/bindings.ts';
+import type {Plain} from '../../cluster/protocol/generator/codec.ts';
 import {bytesOfText, listAt, messagesAt} from '../script/messages.ts';
 import {variableOf} from '../script/script.ts';
 import {bytesWord, expansionOf, idWord} from './shell-words.ts';

@@ -1,8 +1,8 @@
 // explain/bug-report/facts.ts: the parts of a response that a test can assert. What depends on timing, on the size of
 // files or on the ids of members is none of them.
 
-import {type Fields, fieldsOf, textOf} from '../../cluster/generator/bindings.ts';
-import {type FieldShape, type Plain, sharedCodec} from '../../cluster/generator/codec.ts';
+import {type Fields, fieldsOf, textOf} from '../../cluster/protocol/generator/bindings.ts';
+import {type FieldShape, type Plain, sharedCodec} from '../../cluster/protocol/generator/codec.ts';
 import {defaultOf, listAt, messagesAt, responseTypeOf, valueAt} from '../script/messages.ts';
 import {nameInPeerUrl} from '../script/script.ts';
 

@@ -3,7 +3,7 @@
 // each of three seeds on a model without the defect.
 
 import {partsByHalves, withoutPart} from '../../base/halves.ts';
-import type {Transcript} from '../../cluster/members/transcript.ts';
+import type {Transcript} from '../../cluster/control/members/transcript.ts';
 import {findPlant} from '../../cluster/plants.ts';
 import type {StartSpec} from '../../cluster/port.ts';
 import {virtualEngineOf} from '../../history/engine.ts';

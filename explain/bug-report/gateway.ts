@@ -1,7 +1,7 @@
 // explain/bug-report/gateway.ts: a request for etcd's JSON gateway. It takes all that etcdctl cannot send, such as
 // nested transactions, or keys with a zero byte.
 
-import type {Fields} from '../../cluster/generator/bindings.ts';
+import type {Fields} from '../../cluster/protocol/generator/bindings.ts';
 import {requestTypeOf, withEachValue} from '../script/messages.ts';
 import {type Variable, variableOf} from '../script/script.ts';
 import {expansionOf, textWord} from './shell-words.ts';

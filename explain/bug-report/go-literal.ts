@@ -1,7 +1,7 @@
 // explain/bug-report/go-literal.ts: values and messages of etcd's API as Go expressions. Any bytes stay inside their literal.
 
-import {type Fields, fieldsOf} from '../../cluster/generator/bindings.ts';
-import {type FieldShape, type Plain, sharedCodec} from '../../cluster/generator/codec.ts';
+import {type Fields, fieldsOf} from '../../cluster/protocol/generator/bindings.ts';
+import {type FieldShape, type Plain, sharedCodec} from '../../cluster/protocol/generator/codec.ts';
 import {bytesOfText, escapedBytes, splitFiller} from '../script/messages.ts';
 import {type Variable, variableOf} from '../script/script.ts';
 

@@ -6,7 +6,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
 import {findGo} from '../../base/testing/outside.ts';
-import {sharedCodec} from '../../cluster/generator/codec.ts';
+import {sharedCodec} from '../../cluster/protocol/generator/codec.ts';
 import {MODEL} from '../../history/engine.ts';
 import {CHOSEN} from '../script/chosen-values.ts';
 import {requestTypeOf, responseTypeOf} from '../script/messages.ts';

@@ -2,8 +2,8 @@
 // members do, so it fails as long as etcd has the defect.
 
 import {SECOND_US} from '../../base/time-units.ts';
-import {argumentsOf} from '../../cluster/binary/real-flags.ts';
-import type {Plain} from '../../cluster/generator/codec.ts';
+import {argumentsOf} from '../../cluster/engines/binary/real-flags.ts';
+import type {Plain} from '../../cluster/protocol/generator/codec.ts';
 import type {VirtualEngine} from '../../history/engine.ts';
 import {requestTypeOf} from '../script/messages.ts';
 import {type Action, type ActionOf, idOf, isRepeated, PROXY, type Request, variableOf} from '../script/script.ts';

@@ -1,11 +1,11 @@
 // explain/bug-report/listed-moves.ts: the moves of an experiment, in lines for people.
 
-import type {Experiments, Move} from '../../cluster/experiments/experiment-schema.ts';
-import {fieldsOf} from '../../cluster/generator/bindings.ts';
-import type {Reference} from '../../cluster/generator/call-sequence.ts';
-import type {Plain} from '../../cluster/generator/codec.ts';
-import type {ApiCall, PlannedCall} from '../../cluster/requests/request-schema.ts';
-import {describeConnection} from '../../cluster/requests/rude-bytes.ts';
+import type {ApiCall, PlannedCall} from '../../cluster/clients/requests/request-schema.ts';
+import {describeConnection} from '../../cluster/clients/requests/rude-bytes.ts';
+import type {Experiments, Move} from '../../cluster/probes/experiments/experiment-schema.ts';
+import {fieldsOf} from '../../cluster/protocol/generator/bindings.ts';
+import type {Reference} from '../../cluster/protocol/generator/call-sequence.ts';
+import type {Plain} from '../../cluster/protocol/generator/codec.ts';
 
 const TEXT_LENGTH_MAX = 60;
 

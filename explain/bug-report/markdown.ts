@@ -1,8 +1,8 @@
 // explain/bug-report/markdown.ts: the text of a bug report, in the order of etcd's form for issues. All that comes from
 // the run stands in code spans and blocks, so none of it can become markup.
 
-import type {Experiments} from '../../cluster/experiments/experiment-schema.ts';
-import type {Plain} from '../../cluster/generator/codec.ts';
+import type {Experiments} from '../../cluster/probes/experiments/experiment-schema.ts';
+import type {Plain} from '../../cluster/protocol/generator/codec.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {isIndependent} from '../../history/findings/independent.ts';
 import {INTERMEDIARIES} from '../../history/through.ts';

@@ -1,10 +1,10 @@
 // explain/bug-report/member-flags.ts: what a real member is started with, apart from its name and its addresses.
 
-import {flagsOfBinary} from '../../cluster/binary/binary-flags.ts';
-import {argumentsOf, flagsOfStart, TUNING_FLAGS} from '../../cluster/binary/real-flags.ts';
+import {tlsFlagsOf} from '../../cluster/clients/tls/tls-flags.ts';
+import {flagsOfBinary} from '../../cluster/engines/binary/binary-flags.ts';
+import {argumentsOf, flagsOfStart, TUNING_FLAGS} from '../../cluster/engines/binary/real-flags.ts';
 import type {StartSpec} from '../../cluster/port.ts';
 import {splitEnvironment} from '../../cluster/setup/environment.ts';
-import {tlsFlagsOf} from '../../cluster/tls/tls-flags.ts';
 import type {VirtualEngine} from '../../history/engine.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';

@@ -1,7 +1,7 @@
 // explain/bug-report/probes.ts: adds the actions that show a wrong state to a client. etcdsim's checks also look into
 // members and their files, which a test cannot do.
 
-import {textOf} from '../../cluster/generator/bindings.ts';
+import {textOf} from '../../cluster/protocol/generator/bindings.ts';
 import {type Action, type ActionOf, PROXY, type Request, type Start, type Variable} from '../script/script.ts';
 
 const EVERY_KEY = {key: '\0', range_end: '\0'};

@@ -1,6 +1,6 @@
 // explain/bug-report/shell-checks.ts: the facts of a correct result as a program for jq. It reads a response of etcd's JSON gateway,
 // which omits default values and writes large numbers as strings, or what watches have printed.
-import type {Plain} from '../../cluster/generator/codec.ts';
+import type {Plain} from '../../cluster/protocol/generator/codec.ts';
 import {variableOf} from '../script/script.ts';
 import type {Fact} from './facts.ts';
 import {expansionOf, textWord} from './shell-words.ts';

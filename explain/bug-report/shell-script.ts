@@ -3,8 +3,8 @@
 
 import {must} from '../../base/assert.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import {argumentsOf} from '../../cluster/binary/real-flags.ts';
-import {textOf} from '../../cluster/generator/bindings.ts';
+import {argumentsOf} from '../../cluster/engines/binary/real-flags.ts';
+import {textOf} from '../../cluster/protocol/generator/bindings.ts';
 import type {VirtualEngine} from '../../history/engine.ts';
 import {
   type Action,

@@ -1,6 +1,6 @@
 // explain/bug-report/shell-words.ts: values as words for bash. Any bytes stay inside their word.
 
-import type {Plain} from '../../cluster/generator/codec.ts';
+import type {Plain} from '../../cluster/protocol/generator/codec.ts';
 import {bytesOfText, escapedBytes, splitFiller} from '../script/messages.ts';
 import {type Variable, variableOf} from '../script/script.ts';
 

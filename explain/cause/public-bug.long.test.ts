@@ -4,7 +4,7 @@ import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {describe, expect, onTestFinished, test} from 'vitest';
-import {findBuildWithDriver} from '../../cluster/binary/driver/testing/with-driver.ts';
+import {findBuildWithDriver} from '../../cluster/engines/binary/driver/testing/with-driver.ts';
 import {buildOverride} from '../../history/overrides.ts';
 import {releasesIn} from '../../library/file/release-range.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';

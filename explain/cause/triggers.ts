@@ -5,7 +5,7 @@
 // the same times. A rare race passes after any change, so the run must also fail with another seed.
 // Guarantee: if anything is in doubt, the answer is no.
 
-import {apiCallsOf, isApiCall, type PlannedCall} from '../../cluster/requests/request-schema.ts';
+import {apiCallsOf, isApiCall, type PlannedCall} from '../../cluster/clients/requests/request-schema.ts';
 import {passesOtherwise} from '../../history/counted-findings.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import {runExperiment} from '../repeat/experiments.ts';

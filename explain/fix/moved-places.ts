@@ -1,8 +1,9 @@
 // explain/fix/moved-places.ts: finds the places of holds and stalls in another build. A plan names them by a line or by
 // the number of a lock, and any edit nearby changes those. A hold at the wrong line would make a race look fixed.
-import {locateBuild, namedFileWith, whyOtherProcessor} from '../../cluster/binary/build-file.ts';
-import {functionSpecOf} from '../../cluster/binary/etcd-functions.ts';
-import {withMovedStalls} from '../../cluster/faults/moved-stalls.ts';
+
+import {withMovedStalls} from '../../cluster/control/faults/moved-stalls.ts';
+import {locateBuild, namedFileWith, whyOtherProcessor} from '../../cluster/engines/binary/build-file.ts';
+import {functionSpecOf} from '../../cluster/engines/binary/etcd-functions.ts';
 import type {MovedPlaces} from '../../history/case-changes.ts';
 import {type Build, buildsIn} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';

@@ -1,7 +1,7 @@
 // explain/fix/other-build.ts: a reproduction for another build than the one on which it has failed.
 
-import {withMovedStalls} from '../../cluster/faults/moved-stalls.ts';
-import {Shifts} from '../../cluster/faults/shifts.ts';
+import {withMovedStalls} from '../../cluster/control/faults/moved-stalls.ts';
+import {Shifts} from '../../cluster/control/faults/shifts.ts';
 import type {CaseChanges, MovedPlaces, ReplacedProgram} from '../../history/case-changes.ts';
 import type {GoProgram} from '../../history/go-program.ts';
 import {
@@ -94,7 +94,7 @@ export function withReplacement(
   ];
 }
 
-/** See cluster/faults/shifts.ts. Experiments have no times: they hold a goroutine until their moves are made. */
+/** See cluster/control/faults/shifts.ts. Experiments have no times: they hold a goroutine until their moves are made. */
 export function withShiftedMoves(plan: Plan, seed: number): Plan {
   if (plan.experiments !== undefined) return plan;
   const shifts = new Shifts(seed);

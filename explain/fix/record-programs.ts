@@ -2,9 +2,9 @@
 // starts another kind of program adds it to programsOf(), and `replay --binary` then replaces it like the others.
 
 import {basename, dirname, join} from 'node:path';
-import {DRIVER_NAME, namedFileWith, sha256Of, whyOtherProcessor} from '../../cluster/binary/build-file.ts';
-import {restoreTools} from '../../cluster/binary/tool-commands.ts';
-import {allMovesOf, stepsIn} from '../../cluster/experiments/experiment-schema.ts';
+import {DRIVER_NAME, namedFileWith, sha256Of, whyOtherProcessor} from '../../cluster/engines/binary/build-file.ts';
+import {restoreTools} from '../../cluster/engines/binary/tool-commands.ts';
+import {allMovesOf, stepsIn} from '../../cluster/probes/experiments/experiment-schema.ts';
 import type {ProgramFile} from '../../history/case-changes.ts';
 import {type Build, buildsIn, programIn} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';

@@ -7,7 +7,7 @@ import {must} from '../../base/assert.ts';
 import {namedPaths} from '../../base/host/named-files.ts';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
-import {DRIVER_NAME, rememberProgram, requireGoProgram, sha256Of} from '../../cluster/binary/build-file.ts';
+import {DRIVER_NAME, rememberProgram, requireGoProgram, sha256Of} from '../../cluster/engines/binary/build-file.ts';
 import type {ReplacedProgram} from '../../history/case-changes.ts';
 import type {Build} from '../../history/overrides.ts';
 import {listed} from '../../reports/format.ts';

@@ -19,7 +19,7 @@ export interface Reproduction<Run extends TriedRun> {
   /** What every failed run has had. */
   readonly situation: Situation;
   isSame(finding: Finding): boolean;
-  /** One run for each release, and for each line at which a hold could be. `isShifted`: see cluster/faults/shifts.ts. */
+  /** One run for each release, and for each line at which a hold could be. `isShifted`: see cluster/control/faults/shifts.ts. */
   run(seed: number, isShifted: boolean): Promise<readonly Run[]>;
   /** A limit allows no further run. */
   isOver(): boolean;

@@ -1,8 +1,8 @@
 // A member whose store cannot be read is a finding, and an exception in an experiment costs only that experiment.
 
 import {afterEach, expect, test, vi} from 'vitest';
+import {SimulatedCluster} from '../../cluster/engines/simulated/simulated-cluster.ts';
 import {StepRecording} from '../../cluster/evidence/step-recording.ts';
-import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
 import {guaranteeOf} from '../../reports/guarantees.ts';
 import {parsePlan} from '../../scenarios/plan/plan.ts';
 import {runPlan} from '../../scenarios/plan/run-plan.ts';

@@ -2,7 +2,7 @@
 import {hostname, release} from 'node:os';
 import {describe, expect, test} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
-import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
 import {onBuilds} from '../../history/engine.ts';
 import {decodeRunRecord, encodeRunRecord} from '../../history/record-text.ts';
 import {parseRecordedPlan} from '../../scenarios/plan/plan.ts';

@@ -3,7 +3,7 @@
 import {closeSync, existsSync, openSync, readFileSync, readSync, realpathSync} from 'node:fs';
 import {cpus, release} from 'node:os';
 import {dirname, join} from 'node:path';
-import {namedFileWith, sha256Of} from '../../cluster/binary/build-file.ts';
+import {namedFileWith, sha256Of} from '../../cluster/engines/binary/build-file.ts';
 import {clientOf, engineOf} from '../../history/engine.ts';
 import {buildsIn} from '../../history/overrides.ts';
 import type {MachineFacts, RunRecord} from '../../history/run-record.ts';

@@ -1,7 +1,7 @@
 // explain/repeat/other-processor.ts: what to do with the record of a binary for another kind of processor.
 import {FileNotNamed} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
-import {whyOtherProcessor} from '../../cluster/binary/build-file.ts';
+import {whyOtherProcessor} from '../../cluster/engines/binary/build-file.ts';
 import {type Build, buildsIn, programIn} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePlan, isServedPlan} from '../../library/journal/record.ts';

@@ -1,7 +1,7 @@
 // explain/script/chosen-values.ts: finds the values in requests that the recorded cluster has chosen, and names them.
 
-import {type Fields, textOf} from '../../cluster/generator/bindings.ts';
-import type {TranscribedCall} from '../../cluster/members/transcript.ts';
+import type {TranscribedCall} from '../../cluster/control/members/transcript.ts';
+import {type Fields, textOf} from '../../cluster/protocol/generator/bindings.ts';
 import {plainResponse, requestTypeOf, valueAt, withEachValue} from '../script/messages.ts';
 import {type Binding, idOf, MOVED, nameInPeerUrl, type Variable} from '../script/script.ts';
 

@@ -1,7 +1,7 @@
 // explain/script/messages.ts: requests and responses with the fields of etcd's .proto files, which etcdctl, the gateway and Go share.
 
-import {type Fields, fieldsOf} from '../../cluster/generator/bindings.ts';
-import {type FieldShape, type Plain, sharedCodec} from '../../cluster/generator/codec.ts';
+import {type Fields, fieldsOf} from '../../cluster/protocol/generator/bindings.ts';
+import {type FieldShape, type Plain, sharedCodec} from '../../cluster/protocol/generator/codec.ts';
 import {type Method, RPCS} from '../../server-core/etcdserverpb/rpc.ts';
 import {variableOf} from '../script/script.ts';
 

@@ -1,9 +1,9 @@
 // explain/script/script.ts: a run as actions that follow each other, which people can repeat without etcdsim.
 // What a cluster chooses, such as the id of a lease, is a variable.
 
-import {type Fields, fieldsOf} from '../../cluster/generator/bindings.ts';
-import type {Plain} from '../../cluster/generator/codec.ts';
 import type {StartSpec} from '../../cluster/port.ts';
+import {type Fields, fieldsOf} from '../../cluster/protocol/generator/bindings.ts';
+import type {Plain} from '../../cluster/protocol/generator/codec.ts';
 import type {Through} from '../../history/through.ts';
 
 /**

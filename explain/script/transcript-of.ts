@@ -1,7 +1,7 @@
 // explain/script/transcript-of.ts: replays a record for what it has sent, and charges the run to the budget.
 
+import {Transcript} from '../../cluster/control/members/transcript.ts';
 import type {Moments} from '../../cluster/evidence/moments.ts';
-import {Transcript} from '../../cluster/members/transcript.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {costOf, spend} from '../repeat/budget.ts';
 import {playRecord} from '../repeat/repeat-record.ts';

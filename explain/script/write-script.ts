@@ -3,10 +3,10 @@
 
 import {groupBy} from '../../base/group-by.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import type {Fields} from '../../cluster/generator/bindings.ts';
-import {sharedCodec} from '../../cluster/generator/codec.ts';
-import type {TranscribedCall, TranscribedStart, Transcript} from '../../cluster/members/transcript.ts';
+import type {TranscribedCall, TranscribedStart, Transcript} from '../../cluster/control/members/transcript.ts';
 import type {StartSpec} from '../../cluster/port.ts';
+import type {Fields} from '../../cluster/protocol/generator/bindings.ts';
+import {sharedCodec} from '../../cluster/protocol/generator/codec.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Through} from '../../history/through.ts';
 import {ChosenValues} from '../script/chosen-values.ts';

@@ -1,7 +1,7 @@
 // explain/shrink/as-case.ts: the inputs of a recorded case as a case file, for a bug report: steps with the verbs that a user would write.
 import {isDeepStrictEqual} from 'node:util';
 import {InputError} from '../../base/input-error.ts';
-import {LINK_FAULTS} from '../../cluster/faults/fault-scope.ts';
+import {LINK_FAULTS} from '../../cluster/control/faults/fault-scope.ts';
 import type {Step} from '../../library/api/case.ts';
 import type {CaseFile} from '../../library/file/case-file.ts';
 import type {CallSettings, Input} from '../../library/journal/inputs.ts';

@@ -3,9 +3,9 @@
 // fail. A changed plan runs with them first, then with new seeds, and needs new witnesses. The less its runs cost, the more seeds it gets.
 
 import {InputError} from '../../base/input-error.ts';
+import {apiCallsOf, requestCountOf} from '../../cluster/clients/requests/request-schema.ts';
+import type {Transcript} from '../../cluster/control/members/transcript.ts';
 import {Moments} from '../../cluster/evidence/moments.ts';
-import type {Transcript} from '../../cluster/members/transcript.ts';
-import {apiCallsOf, requestCountOf} from '../../cluster/requests/request-schema.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import {repetitionCountOf} from '../../scenarios/plan/repetitions.ts';

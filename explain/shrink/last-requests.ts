@@ -1,8 +1,8 @@
 // explain/shrink/last-requests.ts: the last requests of a run, as they were really sent. The plan does not tell that: requests
 // wait for a member that restarts, and then all go at once.
 
-import type {Fault} from '../../cluster/faults/fault-schema.ts';
-import type {PlannedCall, RequestGroup} from '../../cluster/requests/request-schema.ts';
+import type {PlannedCall, RequestGroup} from '../../cluster/clients/requests/request-schema.ts';
+import type {Fault} from '../../cluster/control/faults/fault-schema.ts';
 import {named} from '../../scenarios/search/space/targets.ts';
 import type {Witness} from './best-plan.ts';
 import {type Change, readyUsOf} from './plan-changes.ts';

@@ -1,9 +1,9 @@
 // explain/shrink/likely-requests.ts: guesses from a finding which of a plan's requests it needs. A right guess saves the
 // many trials that halving would take, and a wrong one costs a single short run.
 
-import {fieldsOf, textOf} from '../../cluster/generator/bindings.ts';
-import type {Plain} from '../../cluster/generator/codec.ts';
-import {isApiCall, type PlannedCall} from '../../cluster/requests/request-schema.ts';
+import {isApiCall, type PlannedCall} from '../../cluster/clients/requests/request-schema.ts';
+import {fieldsOf, textOf} from '../../cluster/protocol/generator/bindings.ts';
+import type {Plain} from '../../cluster/protocol/generator/codec.ts';
 import {checkNamed} from '../../history/findings/checks.ts';
 import {isReadOnly} from '../../history/operation.ts';
 import type {RunRecord} from '../../history/run-record.ts';

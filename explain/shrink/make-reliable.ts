@@ -1,8 +1,8 @@
 // explain/shrink/make-reliable.ts: when the shrinker tries the changes of without-chance.ts.
 
 import {isDeepStrictEqual} from 'node:util';
+import type {Fault} from '../../cluster/control/faults/fault-schema.ts';
 import type {Moments} from '../../cluster/evidence/moments.ts';
-import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import {isRepeated, repetitionAt} from '../../scenarios/plan/repetitions.ts';

@@ -1,6 +1,6 @@
 // explain/shrink/pin-functions.ts: a fault that draws its Go function hits another one with each seed. With the name of
 // the function that it hit in the failed run, more seeds fail, and the plan says where to look.
-import {matcherOf} from '../../cluster/faults/function-fault.ts';
+import {matcherOf} from '../../cluster/control/faults/function-fault.ts';
 import {notesAbout} from '../../history/notes.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Change} from './plan-changes.ts';

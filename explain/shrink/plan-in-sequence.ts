@@ -2,11 +2,11 @@
 // In the run, faults and timing have decided which requests took effect, and in which order. So any removal changes what
 // the later ones do. In this plan nothing is left to chance.
 
-import {type Fields, textOf} from '../../cluster/generator/bindings.ts';
-import {CALLERS} from '../../cluster/generator/call-sequence.ts';
-import type {Plain} from '../../cluster/generator/codec.ts';
-import type {Transcript} from '../../cluster/members/transcript.ts';
-import type {ApiCall, PlannedCall} from '../../cluster/requests/request-schema.ts';
+import type {ApiCall, PlannedCall} from '../../cluster/clients/requests/request-schema.ts';
+import type {Transcript} from '../../cluster/control/members/transcript.ts';
+import {type Fields, textOf} from '../../cluster/protocol/generator/bindings.ts';
+import {CALLERS} from '../../cluster/protocol/generator/call-sequence.ts';
+import type {Plain} from '../../cluster/protocol/generator/codec.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import {named} from '../../scenarios/search/space/targets.ts';

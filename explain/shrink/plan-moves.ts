@@ -2,10 +2,10 @@
 // members must treat both.
 
 import {must} from '../../base/assert.ts';
-import type {Fault} from '../../cluster/faults/fault-schema.ts';
-import {BETWEEN_PEERS} from '../../cluster/faults/fault-scope.ts';
-import type {PlannedCall, RequestGroup} from '../../cluster/requests/request-schema.ts';
-import {withEachChange, withTlsMembers} from '../../cluster/tls/tls-schema.ts';
+import type {PlannedCall, RequestGroup} from '../../cluster/clients/requests/request-schema.ts';
+import {withEachChange, withTlsMembers} from '../../cluster/clients/tls/tls-schema.ts';
+import type {Fault} from '../../cluster/control/faults/fault-schema.ts';
+import {BETWEEN_PEERS} from '../../cluster/control/faults/fault-scope.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import {isRepeated, repetitionCountOf} from '../../scenarios/plan/repetitions.ts';
 

@@ -2,7 +2,7 @@
 // passes lasts as long as the whole program, so a good guess saves most of the time of shrinking.
 import {groupBy} from '../../base/group-by.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import {type Fault, isClientFault} from '../../cluster/faults/fault-schema.ts';
+import {type Fault, isClientFault} from '../../cluster/control/faults/fault-schema.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import {type Change, REST_US} from './plan-changes.ts';

@@ -1,8 +1,8 @@
 // explain/shrink/repeating-plans.ts: plans that repeat the end of a failed run. They are guesses at what has raced: the last
 // requests with each other, those requests with what a member was doing after a fault, or the faults themselves.
 
-import type {Transcript} from '../../cluster/members/transcript.ts';
-import {type PlannedCall, requestCountOf} from '../../cluster/requests/request-schema.ts';
+import {type PlannedCall, requestCountOf} from '../../cluster/clients/requests/request-schema.ts';
+import type {Transcript} from '../../cluster/control/members/transcript.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import {isRepeated} from '../../scenarios/plan/repetitions.ts';

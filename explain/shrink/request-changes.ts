@@ -2,7 +2,7 @@
 
 import {isDeepStrictEqual} from 'node:util';
 import type {Part} from '../../base/halves.ts';
-import {isApiCall, type PlannedCall, type RequestGroup} from '../../cluster/requests/request-schema.ts';
+import {isApiCall, type PlannedCall, type RequestGroup} from '../../cluster/clients/requests/request-schema.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import type {Change} from './plan-changes.ts';
 import {bareMessage, operationsIn, simplerMessages} from './simpler-message.ts';

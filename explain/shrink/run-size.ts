@@ -1,6 +1,6 @@
 // explain/shrink/run-size.ts: how large a run is, for the reader of its story and for the shrinker.
 
-import {requestCountOf} from '../../cluster/requests/request-schema.ts';
+import {requestCountOf} from '../../cluster/clients/requests/request-schema.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {operatorSteps} from '../../reports/run/operator-steps.ts';
 import type {RunSize} from '../../reports/story/story.ts';

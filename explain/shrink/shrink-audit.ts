@@ -3,7 +3,7 @@
 
 import {groupBy} from '../../base/group-by.ts';
 import {partsByHalves} from '../../base/halves.ts';
-import {type AuditParts, isOptionalPart} from '../../cluster/steps/audit-settings.ts';
+import {type AuditParts, isOptionalPart} from '../../cluster/setup/steps/audit-settings.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import type {BestPlan} from './best-plan.ts';
 import type {Change} from './plan-changes.ts';

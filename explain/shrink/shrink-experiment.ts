@@ -4,8 +4,8 @@
 
 import {isDeepStrictEqual} from 'node:util';
 import {partsByHalves} from '../../base/halves.ts';
-import {allMovesOf, type Experiment, type Move} from '../../cluster/experiments/experiment-schema.ts';
-import type {PlannedCall} from '../../cluster/requests/request-schema.ts';
+import type {PlannedCall} from '../../cluster/clients/requests/request-schema.ts';
+import {allMovesOf, type Experiment, type Move} from '../../cluster/probes/experiments/experiment-schema.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {signatureOf} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';

@@ -4,8 +4,8 @@
 import {assert} from '../../base/assert.ts';
 import {partsByHalves} from '../../base/halves.ts';
 import {InputError} from '../../base/input-error.ts';
-import type {SimulatedOptions} from '../../cluster/model/simulated-options.ts';
-import type {OutsideInput} from '../../cluster/outside/inputs.ts';
+import type {OutsideInput} from '../../cluster/clients/outside/inputs.ts';
+import type {SimulatedOptions} from '../../cluster/engines/model/simulated-options.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {signatureOf} from '../../history/findings/same-failure.ts';
 import type {Input, JournalEntry} from '../../library/journal/inputs.ts';

@@ -3,7 +3,7 @@
 
 import {InputError} from '../../base/input-error.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import type {SimulatedOptions} from '../../cluster/model/simulated-options.ts';
+import type {SimulatedOptions} from '../../cluster/engines/model/simulated-options.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {isAlike} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';

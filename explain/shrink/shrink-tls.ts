@@ -1,7 +1,7 @@
 // explain/shrink/shrink-tls.ts: removes the field `tls` of a plan, or else its changes, callers and settings.
 
 import {partsByHalves, withoutPart} from '../../base/halves.ts';
-import {CALLER_NAMES, type Tls} from '../../cluster/tls/tls-schema.ts';
+import {CALLER_NAMES, type Tls} from '../../cluster/clients/tls/tls-schema.ts';
 import type {BestPlan} from './best-plan.ts';
 import {allOf, type Change, readyUsOf} from './plan-changes.ts';
 import {withMemberCount} from './plan-moves.ts';

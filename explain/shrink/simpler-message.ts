@@ -1,8 +1,8 @@
 // explain/shrink/simpler-message.ts: the simpler forms of a request: without a field, without an operation or a comparison
 // of a transaction, or with a shorter value. For the requests of plans, and for those of `compare`.
 
-import {type Fields, fieldsOf} from '../../cluster/generator/bindings.ts';
-import type {Plain} from '../../cluster/generator/codec.ts';
+import {type Fields, fieldsOf} from '../../cluster/protocol/generator/bindings.ts';
+import type {Plain} from '../../cluster/protocol/generator/codec.ts';
 
 /** Without these, a request is invalid or another one, so removing them rarely keeps a failure. */
 const ESSENTIAL = /^(?:key|name|user|role|password|TTL|ID|perm|request_\w+|\w+_request)$/;

@@ -9,7 +9,7 @@ import {
   isApiCall,
   type PlannedCall,
   type RequestGroup,
-} from '../../cluster/requests/request-schema.ts';
+} from '../../cluster/clients/requests/request-schema.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import {isRepeated} from '../../scenarios/plan/repetitions.ts';

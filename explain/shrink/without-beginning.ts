@@ -1,7 +1,8 @@
 // explain/shrink/without-beginning.ts: the changes that remove all moves before a time. A run of the search has many situations, and a
 // failure mostly needs only the last one or two.
-import type {Fault} from '../../cluster/faults/fault-schema.ts';
-import {isApiCall} from '../../cluster/requests/request-schema.ts';
+
+import {isApiCall} from '../../cluster/clients/requests/request-schema.ts';
+import type {Fault} from '../../cluster/control/faults/fault-schema.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import type {Witness} from './best-plan.ts';
 import {allOf, type Change} from './plan-changes.ts';

@@ -3,12 +3,12 @@
 
 import {isDeepStrictEqual} from 'node:util';
 import {groupBy} from '../../base/group-by.ts';
+import {type Fault, waitsForStep} from '../../cluster/control/faults/fault-schema.ts';
+import {roleOf} from '../../cluster/control/faults/file-roles.ts';
+import {namesMoments} from '../../cluster/control/faults/function-fault.ts';
 import type {AwaitedState} from '../../cluster/evidence/awaited-states.ts';
 import type {CallMoment, Moments, StateMoment} from '../../cluster/evidence/moments.ts';
-import {type Fault, waitsForStep} from '../../cluster/faults/fault-schema.ts';
-import {roleOf} from '../../cluster/faults/file-roles.ts';
-import {namesMoments} from '../../cluster/faults/function-fault.ts';
-import {reference} from '../../cluster/generator/arbitraries.ts';
+import {reference} from '../../cluster/protocol/generator/arbitraries.ts';
 import {notesAbout} from '../../history/notes.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {innerStallsIn} from '../../history/stalls.ts';

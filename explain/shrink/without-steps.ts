@@ -1,7 +1,8 @@
 // explain/shrink/without-steps.ts: a plan without its steps. Its faults and requests wait for those steps, or for the states that they
 // cause, so each gets the time and the member that it has had in a run.
+
+import {isAwaited, waitsForStep} from '../../cluster/control/faults/fault-schema.ts';
 import type {Moments} from '../../cluster/evidence/moments.ts';
-import {isAwaited, waitsForStep} from '../../cluster/faults/fault-schema.ts';
 import {initialNames} from '../../scenarios/plan/plan.ts';
 import {named} from '../../scenarios/search/space/targets.ts';
 import type {Change} from './plan-changes.ts';

@@ -1,7 +1,7 @@
 // explain/story/handlers.ts: for a failure without a stack, the function of the binary in which etcd handles the request.
 // The bug is there or in what it calls. The file and the line come from the binary's own table of functions.
 import {InputError} from '../../base/input-error.ts';
-import {ownFunctionsOf, tablesOf} from '../../cluster/binary/etcd-functions.ts';
+import {ownFunctionsOf, tablesOf} from '../../cluster/engines/binary/etcd-functions.ts';
 import {packageOf} from '../../history/findings/component.ts';
 import {plainFunctionName} from '../../history/findings/crash-site.ts';
 import type {Finding} from '../../history/findings/finding.ts';

@@ -1,8 +1,8 @@
 // explain/story/lead.ts: where a maintainer begins to look: the request that has triggered a failure, and the place in
 // etcd. Both come from the one run that shows the failure, so they need no shrinking.
 
-import {sharedCodec} from '../../cluster/generator/codec.ts';
-import type {TranscribedCall, Transcript} from '../../cluster/members/transcript.ts';
+import type {TranscribedCall, Transcript} from '../../cluster/control/members/transcript.ts';
+import {sharedCodec} from '../../cluster/protocol/generator/codec.ts';
 import {describeOperation} from '../../history/findings/describe-operation.ts';
 import {describeWatch} from '../../history/findings/describe-watch.ts';
 import type {Finding} from '../../history/findings/finding.ts';

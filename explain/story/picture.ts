@@ -1,7 +1,7 @@
 // explain/story/picture.ts: the part of a run that its story is about, as data for a drawing.
 
+import {INSTANT_FAULTS} from '../../cluster/control/faults/fault-scope.ts';
 import {STARTING} from '../../cluster/evidence/activities.ts';
-import {INSTANT_FAULTS} from '../../cluster/faults/fault-scope.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
 import {operatorSteps} from '../../reports/run/operator-steps.ts';

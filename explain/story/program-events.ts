@@ -4,7 +4,7 @@
 import {describeBytes} from '../../base/byte-string.ts';
 import {printable} from '../../base/printable.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import {GIVEN_UP} from '../../cluster/outside/history-calls.ts';
+import {GIVEN_UP} from '../../cluster/clients/outside/history-calls.ts';
 import {isNoteAbout} from '../../history/notes.ts';
 import {isReadOnly, type KvStep, type Operation} from '../../history/operation.ts';
 import {FIRST_PROGRAM_CLIENT, PROGRAM} from '../../history/program-log.ts';

@@ -3,9 +3,9 @@
 
 import {isDeepStrictEqual} from 'node:util';
 import {valuesNamed} from '../../base/nested-fields.ts';
+import type {Purpose, Transcript} from '../../cluster/control/members/transcript.ts';
 import {kvRequestOf} from '../../cluster/evidence/translate.ts';
-import {type Fields, fieldsOf} from '../../cluster/generator/bindings.ts';
-import type {Purpose, Transcript} from '../../cluster/members/transcript.ts';
+import {type Fields, fieldsOf} from '../../cluster/protocol/generator/bindings.ts';
 import type {KvRequest, KvStep} from '../../history/operation.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {messagesAt, plainRequest} from '../script/messages.ts';

@@ -1,6 +1,6 @@
 // explain/story/tell.ts: makes the document of a failure (reports/story/story.ts) from the run that shows it.
 
-import type {Transcript} from '../../cluster/members/transcript.ts';
+import type {Transcript} from '../../cluster/control/members/transcript.ts';
 import {componentOf} from '../../history/findings/component.ts';
 import {isRaceOfProgram} from '../../history/findings/data-race.ts';
 import {isSeenThrough} from '../../history/findings/independent.ts';

@@ -1,6 +1,6 @@
 // explain/story/through.ts: the client or proxy of etcd in a record, and how stories and reports describe it.
 
-import {argumentsOf} from '../../cluster/binary/real-flags.ts';
+import {argumentsOf} from '../../cluster/engines/binary/real-flags.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Through} from '../../history/through.ts';

@@ -1,8 +1,9 @@
 // explain/story/words.ts: faults and messages between members, as an operator says it.
+
+import type {CertificateFault} from '../../cluster/clients/tls/tls-schema.ts';
+import type {Fault} from '../../cluster/control/faults/fault-schema.ts';
+import type {ClientFaultKind} from '../../cluster/control/faults/fault-settings.ts';
 import type {SentMessage} from '../../cluster/evidence/step-recording.ts';
-import type {Fault} from '../../cluster/faults/fault-schema.ts';
-import type {ClientFaultKind} from '../../cluster/faults/fault-settings.ts';
-import type {CertificateFault} from '../../cluster/tls/tls-schema.ts';
 import {listed} from '../../reports/format.ts';
 
 type FaultWords = readonly [name: string, one: string, several: string];

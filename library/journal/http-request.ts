@@ -1,10 +1,10 @@
 // library/journal/http-request.ts: an HTTP request of a case, to a member or to a port of its Go program.
 import type {Env} from '../../base/env/env.ts';
 import type {Fiber} from '../../base/env/fiber.ts';
-import {clientAddress, curl, type HttpAnswer} from '../../cluster/etcdctl/commands.ts';
-import {askV2, FORM_TYPE} from '../../cluster/etcdctl/v2-commands.ts';
-import type {OutsideHistory} from '../../cluster/outside/history.ts';
+import type {OutsideHistory} from '../../cluster/clients/outside/history.ts';
 import type {ClusterPort} from '../../cluster/port.ts';
+import {clientAddress, curl, type HttpAnswer} from '../../cluster/protocol/etcdctl/commands.ts';
+import {askV2, FORM_TYPE} from '../../cluster/protocol/etcdctl/v2-commands.ts';
 import type {StepFailure} from '../../history/findings/step-failure.ts';
 import {peerRequest} from '../run/unsimulated.ts';
 import type {Input} from './inputs.ts';

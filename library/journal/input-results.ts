@@ -1,8 +1,9 @@
 // library/journal/input-results.ts: what the driver returns for each input of inputs.ts.
-import type {UserProcess} from '../../cluster/binary/user-process.ts';
-import type {Probe} from '../../cluster/end/probe.ts';
-import type {HttpAnswer} from '../../cluster/etcdctl/commands.ts';
-import type {Gate} from '../../cluster/outside/gate.ts';
+
+import type {Gate} from '../../cluster/clients/outside/gate.ts';
+import type {Probe} from '../../cluster/control/end/probe.ts';
+import type {UserProcess} from '../../cluster/engines/binary/user-process.ts';
+import type {HttpAnswer} from '../../cluster/protocol/etcdctl/commands.ts';
 import type {KeepAliveEnd} from '../../server-core/client/lease-keeper.ts';
 import type {MemberMessage} from '../../server-core/etcdserverpb/cluster-messages.ts';
 import type {WatchResponse} from '../api/kv.ts';

@@ -1,11 +1,11 @@
 // library/journal/inputs.ts: everything that a case can do to its world, as data. A run of a case is its seed, its cluster and these inputs with
 // the moments at which they came; library/journal/driver.ts executes them, for the case itself and for a replay.
 
-import type {ProbeSpec} from '../../cluster/end/probe.ts';
-import type {IntermediaryOptions} from '../../cluster/intermediary/intermediary.ts';
+import type {IntermediaryOptions} from '../../cluster/clients/intermediary/intermediary.ts';
+import type {ProgramStart} from '../../cluster/clients/outside/go-programs.ts';
+import type {OutsideInput} from '../../cluster/clients/outside/inputs.ts';
+import type {ProbeSpec} from '../../cluster/control/end/probe.ts';
 import type {DowngradeRequest, MemberChange} from '../../cluster/operator/cluster-changes.ts';
-import type {ProgramStart} from '../../cluster/outside/go-programs.ts';
-import type {OutsideInput} from '../../cluster/outside/inputs.ts';
 import type {BackupSpec, MemberAddresses, MigrateSpec, RestoreSpec, Signal, StartSpec} from '../../cluster/port.ts';
 import type {DiscoveryState} from '../../cluster/setup/states.ts';
 import type {ProgramLog} from '../../history/program-log.ts';

@@ -2,10 +2,10 @@
 // removed input the run is the recorded one, event by event; after it, inputs come at their times.
 
 import {InputError} from '../../base/input-error.ts';
-import type {Judgement} from '../../cluster/end/judge.ts';
-import {Exits} from '../../cluster/members/exits.ts';
-import type {SimulatedOptions} from '../../cluster/model/simulated-options.ts';
-import type {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
+import type {Judgement} from '../../cluster/control/end/judge.ts';
+import {Exits} from '../../cluster/control/members/exits.ts';
+import type {SimulatedOptions} from '../../cluster/engines/model/simulated-options.ts';
+import type {SimulatedCluster} from '../../cluster/engines/simulated/simulated-cluster.ts';
 import type {LoggedCall} from '../../history/call-log.ts';
 import {CaseEnd} from '../run/judge-case.ts';
 import {mapStrings} from '../run/text.ts';

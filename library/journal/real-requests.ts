@@ -1,10 +1,11 @@
 // library/journal/real-requests.ts: what real clients sent in a served run, as inputs for simulated clients. Those need no connection, credit or token of
 // the recorded run, so any of them can be removed, and case files have verbs for them.
-import {clientAddress} from '../../cluster/etcdctl/commands.ts';
-import type {SimulatedOptions} from '../../cluster/model/simulated-options.ts';
-import type {SeenRpc} from '../../cluster/outside/history.ts';
-import type {RecordedRpc} from '../../cluster/outside/history-calls.ts';
-import {loggedRequest} from '../../cluster/outside/history-watches.ts';
+
+import type {SeenRpc} from '../../cluster/clients/outside/history.ts';
+import type {RecordedRpc} from '../../cluster/clients/outside/history-calls.ts';
+import {loggedRequest} from '../../cluster/clients/outside/history-watches.ts';
+import type {SimulatedOptions} from '../../cluster/engines/model/simulated-options.ts';
+import {clientAddress} from '../../cluster/protocol/etcdctl/commands.ts';
 import type {User} from '../../server-core/client/credentials.ts';
 import {type Method, RPCS} from '../../server-core/etcdserverpb/rpc.ts';
 import type * as pb from '../../server-core/etcdserverpb/types.ts';

@@ -5,7 +5,7 @@ import {z} from 'zod';
 import {CODE_VERSION} from '../../base/code-version.ts';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
-import type {SimulatedOptions} from '../../cluster/model/simulated-options.ts';
+import type {SimulatedOptions} from '../../cluster/engines/model/simulated-options.ts';
 import {findPlant} from '../../cluster/plants.ts';
 import {KEY_FILES, OWN_KEY} from '../../cluster/setup/token-key.ts';
 import {availabilityOf} from '../../history/availability.ts';

@@ -1,10 +1,10 @@
 // library/journal/replay.ts: runs a case again from its seed and its inputs, without the user's code: same events, same digest.
 import {assert} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
+import type {Transcript} from '../../cluster/control/members/transcript.ts';
+import type {LoggedLine, SimulatedOptions, StacksRequest} from '../../cluster/engines/model/simulated-options.ts';
+import {SimulatedCluster} from '../../cluster/engines/simulated/simulated-cluster.ts';
 import type {StepRecording} from '../../cluster/evidence/step-recording.ts';
-import type {Transcript} from '../../cluster/members/transcript.ts';
-import type {LoggedLine, SimulatedOptions, StacksRequest} from '../../cluster/model/simulated-options.ts';
-import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {Turns} from '../run/turns.ts';
 import {Driver} from './driver.ts';

@@ -4,7 +4,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, describe, expect, test} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
-import {writeCertificate} from '../../cluster/real/certificate.ts';
+import {writeCertificate} from '../../cluster/engines/real/certificate.ts';
 import {withCodeAt} from '../../sim/linux/testing/changed-program.ts';
 import {recordOf} from '../journal/record.ts';
 import {replayCase} from '../journal/replay.ts';

@@ -1,11 +1,11 @@
 // library/run/case-facts.ts: what the end of a run and its judge must know, and a plan says in advance. A case shows it only by what it did.
 
 import {InputError} from '../../base/input-error.ts';
-import type {FinishedRun} from '../../cluster/end/judge.ts';
-import type {ProbeSpec} from '../../cluster/end/probe.ts';
-import {type CommandLine, commonTokenTtlUs, storeCheckpoints} from '../../cluster/end/promised-settings.ts';
-import {rejectedWithoutReason} from '../../cluster/end/rejected-writes.ts';
-import {hasV3Discovery} from '../../cluster/members/discovery-flag.ts';
+import type {FinishedRun} from '../../cluster/control/end/judge.ts';
+import type {ProbeSpec} from '../../cluster/control/end/probe.ts';
+import {type CommandLine, commonTokenTtlUs, storeCheckpoints} from '../../cluster/control/end/promised-settings.ts';
+import {rejectedWithoutReason} from '../../cluster/control/end/rejected-writes.ts';
+import {hasV3Discovery} from '../../cluster/control/members/discovery-flag.ts';
 import type {ClusterPort, StartSpec} from '../../cluster/port.ts';
 import {configOfFlags} from '../../cluster/setup/start-flags.ts';
 import type {ClusterEvent} from '../../history/cluster-log.ts';

@@ -3,10 +3,10 @@
 
 import {hostOf} from '../../base/address.ts';
 import {InputError} from '../../base/input-error.ts';
-import {LOOK_EVERY_US, type Phases} from '../../cluster/end/phases.ts';
-import type {Probe} from '../../cluster/end/probe.ts';
-import {Intermediary, type IntermediaryOptions} from '../../cluster/intermediary/intermediary.ts';
-import {throughSchema} from '../../cluster/intermediary/through-schema.ts';
+import {Intermediary, type IntermediaryOptions} from '../../cluster/clients/intermediary/intermediary.ts';
+import {throughSchema} from '../../cluster/clients/intermediary/through-schema.ts';
+import {LOOK_EVERY_US, type Phases} from '../../cluster/control/end/phases.ts';
+import type {Probe} from '../../cluster/control/end/probe.ts';
 import type {ClusterPort} from '../../cluster/port.ts';
 import {INTERMEDIARIES, type Through} from '../../history/through.ts';
 import type {CaseOptions} from '../api/case.ts';

@@ -4,11 +4,11 @@
 import {readFileSync} from 'node:fs';
 import {resolve} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
-import {pathOrCached} from '../../cluster/binary/binary-cache.ts';
-import {noDriverIn} from '../../cluster/binary/build-file.ts';
-import {withDriver} from '../../cluster/binary/driver/find-driver.ts';
-import {findBuilds} from '../../cluster/binary/find-builds.ts';
-import {needsBinaryFor} from '../../cluster/intermediary/intermediary.ts';
+import {needsBinaryFor} from '../../cluster/clients/intermediary/intermediary.ts';
+import {pathOrCached} from '../../cluster/engines/binary/binary-cache.ts';
+import {noDriverIn} from '../../cluster/engines/binary/build-file.ts';
+import {withDriver} from '../../cluster/engines/binary/driver/find-driver.ts';
+import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
 import {hasPeerTls} from '../../cluster/setup/peer-tls.ts';
 import {KEY_FILES, OWN_KEY} from '../../cluster/setup/token-key.ts';
 import {MODEL, onBuilds, type VirtualEngine} from '../../history/engine.ts';

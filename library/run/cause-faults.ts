@@ -3,9 +3,9 @@
 import {InputError} from '../../base/input-error.ts';
 import type {Random} from '../../base/random.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import {LINK_FAULTS, ONLY_FOR_MEMBERS} from '../../cluster/faults/fault-scope.ts';
-import {withMovedStalls} from '../../cluster/faults/moved-stalls.ts';
-import {replicaFor, replicasAmong} from '../../cluster/faults/replica-faults.ts';
+import {LINK_FAULTS, ONLY_FOR_MEMBERS} from '../../cluster/control/faults/fault-scope.ts';
+import {withMovedStalls} from '../../cluster/control/faults/moved-stalls.ts';
+import {replicaFor, replicasAmong} from '../../cluster/control/faults/replica-faults.ts';
 import type {ClusterPort} from '../../cluster/port.ts';
 import type {Fault} from '../api/cluster.ts';
 import type {FaultKind, FaultSpec} from '../api/faults.ts';

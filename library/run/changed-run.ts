@@ -1,5 +1,5 @@
 // library/run/changed-run.ts: applies history/case-changes.ts while the code of a case runs.
-import {Shifts} from '../../cluster/faults/shifts.ts';
+import {Shifts} from '../../cluster/control/faults/shifts.ts';
 import type {CaseChanges} from '../../history/case-changes.ts';
 import type {CaseTime} from './time.ts';
 

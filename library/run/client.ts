@@ -4,7 +4,7 @@ import {prefixEnd} from '../../base/byte-string.ts';
 import type {LeaseId} from '../../base/ids.ts';
 import {toId64} from '../../base/ids.ts';
 import {InputError} from '../../base/input-error.ts';
-import {clientAddress} from '../../cluster/etcdctl/commands.ts';
+import {clientAddress} from '../../cluster/protocol/etcdctl/commands.ts';
 import type {WatchLogRequest} from '../../history/watch-log.ts';
 import type {LeaseGrantResponse} from '../../server-core/etcdserverpb/lease-messages.ts';
 import {leaseGrantRequest, leaseRevokeRequest} from '../../server-core/etcdserverpb/lease-messages.ts';

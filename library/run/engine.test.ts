@@ -1,7 +1,7 @@
 // A case can do what the engine can: the tables of both are compared, and each way is used once.
 import assert from 'node:assert/strict';
 import {expect, test} from 'vitest';
-import {STEP_KINDS} from '../../cluster/steps/steps.ts';
+import {STEP_KINDS} from '../../cluster/setup/steps/steps.ts';
 import {asCaseFile} from '../../explain/shrink/as-case.ts';
 import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';
 import {watchCreateRequest} from '../../server-core/etcdserverpb/watch-messages.ts';

@@ -1,7 +1,7 @@
 // The published types of faults are written by hand, for their comments. They must say what the table of settings says.
 import {readFileSync} from 'node:fs';
 import {expect, test} from 'vitest';
-import {FAULT_SETTINGS, type FaultSetting} from '../../cluster/faults/fault-settings.ts';
+import {FAULT_SETTINGS, type FaultSetting} from '../../cluster/control/faults/fault-settings.ts';
 import type {FaultKind} from '../api/faults.ts';
 import {faultOf} from './faults.ts';
 

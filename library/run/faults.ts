@@ -4,19 +4,19 @@
 import {z} from 'zod';
 import {InputError} from '../../base/input-error.ts';
 import type {Random} from '../../base/random.ts';
-import type {Effect} from '../../cluster/faults/fault-effects.ts';
-import {applyFault} from '../../cluster/faults/fault-effects.ts';
-import {obstacleTo} from '../../cluster/faults/fault-needs.ts';
-import {failpointProblems, stallsProblems} from '../../cluster/faults/fault-problems.ts';
-import type {Fault} from '../../cluster/faults/fault-schema.ts';
+import type {Effect} from '../../cluster/control/faults/fault-effects.ts';
+import {applyFault} from '../../cluster/control/faults/fault-effects.ts';
+import {obstacleTo} from '../../cluster/control/faults/fault-needs.ts';
+import {failpointProblems, stallsProblems} from '../../cluster/control/faults/fault-problems.ts';
+import type {Fault} from '../../cluster/control/faults/fault-schema.ts';
 import {
   FAULT_SETTINGS,
   type FaultSetting,
   type FaultSettings,
   isClientFaultKind,
   STALL_US_MIN,
-} from '../../cluster/faults/fault-settings.ts';
-import type {FaultedMembers, Release} from '../../cluster/faults/faulted-members.ts';
+} from '../../cluster/control/faults/fault-settings.ts';
+import type {FaultedMembers, Release} from '../../cluster/control/faults/faulted-members.ts';
 import type {ClusterPort, StartSpec} from '../../cluster/port.ts';
 import {FAILPOINT_NAMES} from '../../server-core/release/failpoints.ts';
 import type {Duration} from '../api/duration.ts';

@@ -1,8 +1,8 @@
 // Faults at functions of etcd, in each layout of Go's table that Debian's binaries have.
 import {describe, expect, onTestFinished, test, vi} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
-import {withCoverage} from '../../cluster/binary/etcd-functions.ts';
-import {Specification} from '../../cluster/specification/specification.ts';
+import {withCoverage} from '../../cluster/engines/binary/etcd-functions.ts';
+import {Specification} from '../../cluster/evidence/specification/specification.ts';
 import {recordOf} from '../journal/record.ts';
 import {replayCase} from '../journal/replay.ts';
 import {runCase} from './simulate.ts';

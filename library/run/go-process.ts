@@ -3,9 +3,9 @@
 import {basename} from 'node:path';
 import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
-import {inspectProgram} from '../../cluster/binary/program-file.ts';
-import type {UserProcess} from '../../cluster/binary/user-process.ts';
-import type {ProgramStart} from '../../cluster/outside/go-programs.ts';
+import type {ProgramStart} from '../../cluster/clients/outside/go-programs.ts';
+import {inspectProgram} from '../../cluster/engines/binary/program-file.ts';
+import type {UserProcess} from '../../cluster/engines/binary/user-process.ts';
 import type {Signal} from '../../cluster/port.ts';
 import type * as api from '../api/go-process.ts';
 import type {Driver} from '../journal/driver.ts';

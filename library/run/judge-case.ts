@@ -1,16 +1,16 @@
-// library/run/judge-case.ts: a case at the end of its run (cluster/end/), in both worlds. What the case has stopped, paused or removed itself
+// library/run/judge-case.ts: a case at the end of its run (cluster/control/end/), in both worlds. What the case has stopped, paused or removed itself
 // stays so, and nothing is demanded of it.
 import {hostLackIn} from '../../base/host/host-lack.ts';
-import {evidenceIn, type Judgement, judgeRun} from '../../cluster/end/judge.ts';
-import type {JudgedParts} from '../../cluster/end/judged-parts.ts';
-import {LOOK_EVERY_US, type Phases} from '../../cluster/end/phases.ts';
-import type {Probe} from '../../cluster/end/probe.ts';
-import {type EndingRun, IDLE_US_MAX, RunEnd} from '../../cluster/end/run-end.ts';
-import {clientAddress} from '../../cluster/etcdctl/commands.ts';
+import {GIVEN_UP} from '../../cluster/clients/outside/history-calls.ts';
+import {evidenceIn, type Judgement, judgeRun} from '../../cluster/control/end/judge.ts';
+import type {JudgedParts} from '../../cluster/control/end/judged-parts.ts';
+import {LOOK_EVERY_US, type Phases} from '../../cluster/control/end/phases.ts';
+import type {Probe} from '../../cluster/control/end/probe.ts';
+import {type EndingRun, IDLE_US_MAX, RunEnd} from '../../cluster/control/end/run-end.ts';
+import type {Exits} from '../../cluster/control/members/exits.ts';
 import type {RecordedMember} from '../../cluster/evidence/cluster-recording.ts';
-import type {Exits} from '../../cluster/members/exits.ts';
-import {GIVEN_UP} from '../../cluster/outside/history-calls.ts';
 import type {ClusterPort, MemberEnd} from '../../cluster/port.ts';
+import {clientAddress} from '../../cluster/protocol/etcdctl/commands.ts';
 import type {ClusterLog} from '../../history/cluster-log.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {CaseOptions} from '../api/case.ts';

@@ -2,7 +2,7 @@
 
 import {sizeWithoutZeros} from '../../base/byte-string.ts';
 import {InputError} from '../../base/input-error.ts';
-import type {Exits} from '../../cluster/members/exits.ts';
+import type {Exits} from '../../cluster/control/members/exits.ts';
 import {backupProblem} from '../../cluster/operator/offline-tools.ts';
 import type {Hands} from '../../cluster/operator/procedures.ts';
 import {promoteMember, removeMember} from '../../cluster/operator/procedures.ts';

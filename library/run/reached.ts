@@ -1,6 +1,7 @@
 // library/run/reached.ts: waits for a short state of a member. Only an observer looks for it, so the journal needs no entry.
+
+import {needOfState} from '../../cluster/control/faults/fault-needs.ts';
 import {AWAITED_STATE_NAMES} from '../../cluster/evidence/awaited-states.ts';
-import {needOfState} from '../../cluster/faults/fault-needs.ts';
 import {offers} from '../../history/engine.ts';
 import type {AwaitedState, Cluster} from '../api/cluster.ts';
 import {toUs} from './duration.ts';

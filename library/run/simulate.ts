@@ -5,13 +5,13 @@ import {LIMITS} from '../../base/limits.ts';
 import type {Random} from '../../base/random.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {JudgedRecord} from '../../checkers/run-evidence.ts';
-import {busyComputer} from '../../cluster/end/run-end.ts';
-import {needsBinaryFor} from '../../cluster/intermediary/intermediary.ts';
-import type {MemberData} from '../../cluster/model/simulated-options.ts';
+import {needsBinaryFor} from '../../cluster/clients/intermediary/intermediary.ts';
+import {busyComputer} from '../../cluster/control/end/run-end.ts';
+import type {MemberData} from '../../cluster/engines/model/simulated-options.ts';
+import type {PrivateSite} from '../../cluster/engines/real/private-site.ts';
+import {SimulatedCluster} from '../../cluster/engines/simulated/simulated-cluster.ts';
 import type {MemberUrls} from '../../cluster/port.ts';
-import type {PrivateSite} from '../../cluster/real/private-site.ts';
 import type {Deployment} from '../../cluster/setup/deployment.ts';
-import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
 import type {BugAct} from '../../history/acts.ts';
 import type {CaseChanges} from '../../history/case-changes.ts';
 import {NO_CHANGES} from '../../history/case-changes.ts';
@@ -182,7 +182,7 @@ async function runReal(
   mode: RunMode,
 ): Promise<CaseRun> {
   // Simulated runs start sooner without it.
-  const {RealCluster} = await import('../../cluster/real/real-cluster.ts');
+  const {RealCluster} = await import('../../cluster/engines/real/real-cluster.ts');
   const {directory, seed = SEED, site, isBare = site !== undefined} = options;
   const port = await RealCluster.open(etcd, {directory, seed, site, isBare});
   const exemptions = exemptionsOfCase(options);

@@ -4,7 +4,7 @@ import type {Env} from '../../base/env/env.ts';
 import type {Fiber} from '../../base/env/fiber.ts';
 import {until} from '../../base/env/fiber.ts';
 import {Channel} from '../../base/env/sync.ts';
-import {GIVEN_UP, type RecordedRpc, recordRpc} from '../../cluster/outside/history-calls.ts';
+import {GIVEN_UP, type RecordedRpc, recordRpc} from '../../cluster/clients/outside/history-calls.ts';
 import type {ClusterHistory} from '../../cluster/port.ts';
 import type {CallError, Client} from '../../server-core/client/client.ts';
 import {ClientStream} from '../../server-core/client/client-stream.ts';

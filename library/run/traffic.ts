@@ -1,10 +1,10 @@
 // library/run/traffic.ts: random clients next to a case's own steps. Each reads and writes at a rate, on a machine of its own; everything is
-// recorded and judged. The requests are those of the scenarios (cluster/traffic/traffic-client.ts).
+// recorded and judged. The requests are those of the scenarios (cluster/clients/traffic/traffic-client.ts).
 
 import {InputError} from '../../base/input-error.ts';
+import {trafficClient} from '../../cluster/clients/traffic/traffic-client.ts';
+import type {TrafficPlan} from '../../cluster/clients/traffic/traffic-schema.ts';
 import type {ClusterPort} from '../../cluster/port.ts';
-import {trafficClient} from '../../cluster/traffic/traffic-client.ts';
-import type {TrafficPlan} from '../../cluster/traffic/traffic-schema.ts';
 import {Client} from '../../server-core/client/client.ts';
 import {knownFieldsOf} from '../../server-core/mvcc/known-fields.ts';
 import {checkNames} from './names.ts';

@@ -1,8 +1,9 @@
 // library/testing/engine-tables.ts: how a case does each thing that plans and the model of clientv3 can do. If the engine gets another one, this
 // file does not compile until it has a row; engine.test.ts checks that the verbs exist. Faults are compared in faults.ts, options of clients in client-options.ts.
+
+import type {OperationKind} from '../../cluster/clients/traffic/traffic-schema.ts';
 import type {AwaitedState} from '../../cluster/evidence/awaited-states.ts';
-import type {StepKind} from '../../cluster/steps/steps.ts';
-import type {OperationKind} from '../../cluster/traffic/traffic-schema.ts';
+import type {StepKind} from '../../cluster/setup/steps/steps.ts';
 import type {CallMetadata} from '../../server-core/api/payloads.ts';
 import type {CallOptions} from '../../server-core/client/client.ts';
 import type {WatchOptions} from '../../server-core/client/watcher.ts';

@@ -1,6 +1,6 @@
 // library/testing/wire-client.ts: a client that sends raw inputs to a gate from the code of a case, as a real client does through its socket.
 
-import type {LineEnd, OutsideInput, OutsideOutput} from '../../cluster/outside/inputs.ts';
+import type {LineEnd, OutsideInput, OutsideOutput} from '../../cluster/clients/outside/inputs.ts';
 import type {ClientPayload} from '../../server-core/api/payloads.ts';
 import {type Method, RPCS} from '../../server-core/etcdserverpb/rpc.ts';
 import type {CaseTime} from '../run/time.ts';

@@ -84,7 +84,7 @@ function timelineMoments(
   return moments;
 }
 
-/** Did a fault that waits for an event end without it? cluster/faults/idle-faults.ts notes that for the member. */
+/** Did a fault that waits for an event end without it? cluster/control/faults/idle-faults.ts notes that for the member. */
 const isIdle = (
   {atUs, untilUs, members}: Extract<TimelineEvent, {kind: 'fault'}>,
   timeline: readonly TimelineEvent[],

@@ -2,9 +2,9 @@
 // that made it, and the user's next build replaces that file.
 import {dirname, join, sep} from 'node:path';
 import {fingerprintOf} from '../../base/host/fingerprint.ts';
-import {cacheFolder} from '../../cluster/binary/binary-cache.ts';
-import {DRIVER_NAME, sha256Of} from '../../cluster/binary/build-file.ts';
-import {COPY_FILE, copyFileText} from '../../cluster/binary/driver/copy-file.ts';
+import {cacheFolder} from '../../cluster/engines/binary/binary-cache.ts';
+import {DRIVER_NAME, sha256Of} from '../../cluster/engines/binary/build-file.ts';
+import {COPY_FILE, copyFileText} from '../../cluster/engines/binary/driver/copy-file.ts';
 import {addToCache, isCached, PROGRAMS} from '../../deployment/binaries/cache-entry.ts';
 import type {Build} from '../../history/overrides.ts';
 

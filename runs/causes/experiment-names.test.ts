@@ -1,6 +1,6 @@
 // What the finding of an experiment is named by.
 import {expect, test} from 'vitest';
-import {HANGS} from '../../cluster/experiments/outcome.ts';
+import {HANGS} from '../../cluster/probes/experiments/outcome.ts';
 import {finding} from '../../history/findings/finding.ts';
 import {unexpectedOf} from '../baseline/experiments/comment.ts';
 import {nameOfFinding} from './names.ts';

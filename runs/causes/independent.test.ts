@@ -2,7 +2,7 @@
 
 import {createHash} from 'node:crypto';
 import {expect, test} from 'vitest';
-import {RunView} from '../../cluster/specification/run-view.ts';
+import {RunView} from '../../cluster/evidence/specification/run-view.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
 import {countFindings, failedBy, selectionOf} from '../../history/counted-findings.ts';
 import {overridesFor, virtualEngineOf} from '../../history/engine.ts';

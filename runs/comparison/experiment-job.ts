@@ -3,7 +3,7 @@
 
 import {MissingProgram} from '../../base/input-error.ts';
 import {RECORD_FILE} from '../../base/run-files.ts';
-import {EXPERIMENTS} from '../../cluster/experiments/experiment-schema.ts';
+import {EXPERIMENTS} from '../../cluster/probes/experiments/experiment-schema.ts';
 import {withCommit} from '../../explain/repeat/code-commit.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {signatureOf} from '../../history/findings/same-failure.ts';

@@ -1,7 +1,7 @@
 // runs/comparison/find-age.ts: since which of the kept builds a failure occurs.
 // Guarantee: it is a regression only if a comparison shows that an earlier build lacks it.
 import {must} from '../../base/assert.ts';
-import {changedPlaces, withCoverage} from '../../cluster/binary/etcd-functions.ts';
+import {changedPlaces, withCoverage} from '../../cluster/engines/binary/etcd-functions.ts';
 import {playRecord} from '../../explain/repeat/repeat-record.ts';
 import {buildsIn} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';

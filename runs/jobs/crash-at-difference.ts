@@ -1,7 +1,7 @@
 // runs/jobs/crash-at-difference.ts: turns a wrong stored state into a failure. It is only a difference from the
 // model as long as its member runs, because the member's memory is right, and the next commit may repair the file.
 // An added fault changes nothing before its time, so a kill at that moment leaves exactly that state.
-import type {Fault} from '../../cluster/faults/fault-schema.ts';
+import type {Fault} from '../../cluster/control/faults/fault-schema.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {type Plan, parsePlan, parseRecordedPlan} from '../../scenarios/plan/plan.ts';

@@ -1,6 +1,6 @@
 // runs/jobs/job-result.ts: what a thread returns for each kind of job.
 
-import type {Covered} from '../../cluster/binary/etcd-functions.ts';
+import type {Covered} from '../../cluster/engines/binary/etcd-functions.ts';
 import type {Availability} from '../../history/availability.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import {type Identity, identityOf} from '../../history/findings/same-failure.ts';

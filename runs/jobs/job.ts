@@ -1,6 +1,6 @@
 // runs/jobs/job.ts: the kinds of work that a thread can get. They are plain data, because they are sent to it.
 
-import type {BlockHashes} from '../../cluster/binary/etcd-blocks.ts';
+import type {BlockHashes} from '../../cluster/engines/binary/etcd-blocks.ts';
 import type {PlanOverride} from '../../history/overrides.ts';
 import type {Repeated} from '../../history/run-record.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';

@@ -3,7 +3,7 @@
 
 import {must} from '../../base/assert.ts';
 import {remembered} from '../../base/remembered.ts';
-import {sharedCodec} from '../../cluster/generator/codec.ts';
+import {sharedCodec} from '../../cluster/protocol/generator/codec.ts';
 import type {CallOutcome} from '../../history/call-log.ts';
 import type {KvRequest, Outcome, StepResponse} from '../../history/operation.ts';
 import {STEP_RPCS} from '../../history/operation.ts';

@@ -7,7 +7,7 @@ import {isCasePath} from '../../base/case-path.ts';
 import {DEFAULTS} from '../../base/defaults.ts';
 import type {FileData} from '../../base/env/file-image.ts';
 import {InputError} from '../../base/input-error.ts';
-import {PROBE_KEY} from '../../cluster/end/probe-requests.ts';
+import {PROBE_KEY} from '../../cluster/control/end/probe-requests.ts';
 import {DATA_DIR, memberFiles, writeDataFiles} from '../../deployment/files/data-dir-files.ts';
 import {readLogs, readWal} from '../../deployment/files/robustness-log.ts';
 import type {KvStep, Operation} from '../../history/operation.ts';

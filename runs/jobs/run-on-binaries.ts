@@ -2,9 +2,9 @@
 
 import {setTimeout as sleepMs} from 'node:timers/promises';
 import {InputError} from '../../base/input-error.ts';
-import type {Phases} from '../../cluster/end/phases.ts';
-import {withKeyFile} from '../../cluster/real/key-file.ts';
-import {RealCluster} from '../../cluster/real/real-cluster.ts';
+import type {Phases} from '../../cluster/control/end/phases.ts';
+import {withKeyFile} from '../../cluster/engines/real/key-file.ts';
+import {RealCluster} from '../../cluster/engines/real/real-cluster.ts';
 import {onRealMembers} from '../../history/engine.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import {Run} from '../../scenarios/plan/run.ts';

@@ -3,7 +3,7 @@
 import {constants, copyFileSync, rmSync} from 'node:fs';
 import {join, resolve, sep} from 'node:path';
 import {makeFolder} from '../../base/host/write-file.ts';
-import {DRIVER_NAME, rememberProgram, sha256Of} from '../../cluster/binary/build-file.ts';
+import {DRIVER_NAME, rememberProgram, sha256Of} from '../../cluster/engines/binary/build-file.ts';
 import {buildsIn, type PlanOverride} from '../../history/overrides.ts';
 
 export const DRIVERS_FOLDER = 'drivers';

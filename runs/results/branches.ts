@@ -1,9 +1,9 @@
 // runs/results/branches.ts: which branches of a binary the runs of a night have taken.
 import {groupBy} from '../../base/group-by.ts';
 import {InputError} from '../../base/input-error.ts';
-import type {Decision} from '../../cluster/binary/branches/decision.ts';
-import {decisionsOfAll} from '../../cluster/binary/branches/decisions.ts';
-import {tablesOf} from '../../cluster/binary/etcd-functions.ts';
+import type {Decision} from '../../cluster/engines/binary/branches/decision.ts';
+import {decisionsOfAll} from '../../cluster/engines/binary/branches/decisions.ts';
+import {tablesOf} from '../../cluster/engines/binary/etcd-functions.ts';
 import {type Build, buildsIn} from '../../history/overrides.ts';
 import type {BranchesOfPackage} from '../../reports/campaign/campaign-report.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';

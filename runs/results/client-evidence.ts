@@ -1,6 +1,6 @@
 // runs/results/client-evidence.ts: whether a search may pass without etcd's Go client. A binary that comes without its
 // source has no client to test. A checkout whose client does not compile has one, and nothing is known about it.
-import {canHaveDriver} from '../../cluster/binary/driver/find-driver.ts';
+import {canHaveDriver} from '../../cluster/engines/binary/driver/find-driver.ts';
 import type {Evidence} from '../../history/conclusion.ts';
 import {type Build, buildsIn, type PlanOverride} from '../../history/overrides.ts';
 

@@ -2,9 +2,9 @@
 // the changed lines.
 import {groupBy} from '../../base/group-by.ts';
 import {InputError} from '../../base/input-error.ts';
-import {unknownApiOf} from '../../cluster/binary/api-schema.ts';
-import {locateBuild} from '../../cluster/binary/build-file.ts';
-import {functionsOf, type KnownFunctions} from '../../cluster/binary/etcd-functions.ts';
+import {unknownApiOf} from '../../cluster/engines/binary/api-schema.ts';
+import {locateBuild} from '../../cluster/engines/binary/build-file.ts';
+import {functionsOf, type KnownFunctions} from '../../cluster/engines/binary/etcd-functions.ts';
 import {buildsIn} from '../../history/overrides.ts';
 import type {ChangedLines, Coverage, CoveredFunctions} from '../../reports/campaign/campaign-report.ts';
 import {nameOfLine} from '../../sim/linux/traps/stall-places.ts';

@@ -1,7 +1,7 @@
 // runs/results/guided-seeds.ts: what the runs of `run --guided` have reached, and whether more runs still reach something new.
 
 import {hashText} from '../../base/digest.ts';
-import {KnownBlocks} from '../../cluster/binary/etcd-blocks.ts';
+import {KnownBlocks} from '../../cluster/engines/binary/etcd-blocks.ts';
 import {engineOf, offers} from '../../history/engine.ts';
 import type {RunJob} from '../jobs/job.ts';
 import type {JobResult} from '../jobs/job-result.ts';

@@ -2,7 +2,7 @@ import {mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
-import {apiCallsOf} from '../../cluster/requests/request-schema.ts';
+import {apiCallsOf} from '../../cluster/clients/requests/request-schema.ts';
 import {buildOverride} from '../../history/overrides.ts';
 import {releasesOf} from '../../scenarios/plan/plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';

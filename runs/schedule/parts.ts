@@ -1,7 +1,7 @@
 // runs/schedule/parts.ts: which parts of the differential test, the costs and the experiments exist, and which can begin.
 // Costs and experiments take their actions from batches of the differential test. A part whose batches have not ended would run
 // them a second time, so it lets other work go first.
-import {EXPERIMENTS} from '../../cluster/experiments/experiment-schema.ts';
+import {EXPERIMENTS} from '../../cluster/probes/experiments/experiment-schema.ts';
 import {COST} from '../../reports/baseline/cost-summary.ts';
 import {batchCountFor, DIFFERENTIAL} from '../../reports/baseline/differential-summary.ts';
 import {isWithoutRun} from '../jobs/job-result.ts';

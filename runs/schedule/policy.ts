@@ -4,7 +4,7 @@
 //
 // Only what decides the verdict waits for no turn: the runs that name the cause of a failure, its first comparison, and the
 // replay of a regression.
-import {EXPERIMENTS} from '../../cluster/experiments/experiment-schema.ts';
+import {EXPERIMENTS} from '../../cluster/probes/experiments/experiment-schema.ts';
 import {COST} from '../../reports/baseline/cost-summary.ts';
 import {DIFFERENTIAL} from '../../reports/baseline/differential-summary.ts';
 import {audits} from '../../scenarios/catalog/audits.ts';

@@ -2,7 +2,7 @@ import {mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'nod
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
-import {sha256Of} from '../../cluster/binary/build-file.ts';
+import {sha256Of} from '../../cluster/engines/binary/build-file.ts';
 import {folderOfBuild, keepInState, readKeptBuilds} from './kept-builds.ts';
 
 function newState() {

@@ -6,7 +6,7 @@ import {z} from 'zod';
 import {namesIn, writeText} from '../../base/host/files.ts';
 import {readVersioned} from '../../base/host/versioned-file.ts';
 import {InputError} from '../../base/input-error.ts';
-import {DRIVER_NAME, sha256Of} from '../../cluster/binary/build-file.ts';
+import {DRIVER_NAME, sha256Of} from '../../cluster/engines/binary/build-file.ts';
 import {BUILDS_FOLDER, type BuildFiles, copyBuild, hashOfBuild} from '../baseline/build-copies.ts';
 import {BUILD_NAME, type BuildName} from '../baseline/change/change.ts';
 

@@ -5,7 +5,7 @@ import {join} from 'node:path';
 import {isCasePath} from '../../base/case-path.ts';
 import {InputError} from '../../base/input-error.ts';
 import {RECORD_FILE} from '../../base/run-files.ts';
-import {locateBuild} from '../../cluster/binary/build-file.ts';
+import {locateBuild} from '../../cluster/engines/binary/build-file.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
 import {
   codeOfPlaces,

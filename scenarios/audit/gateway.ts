@@ -3,10 +3,10 @@
 
 import {must} from '../../base/assert.ts';
 import type {Fiber} from '../../base/env/fiber.ts';
-import {clientAddress} from '../../cluster/etcdctl/commands.ts';
 import {loggedFields} from '../../cluster/evidence/auth-calls.ts';
 import {recordCall} from '../../cluster/evidence/record-call.ts';
 import {callOf} from '../../cluster/evidence/translate.ts';
+import {clientAddress} from '../../cluster/protocol/etcdctl/commands.ts';
 import {TOKEN_OWNER} from '../../history/call-log.ts';
 import {show} from '../../history/findings/rules/audit.ts';
 import type {KvRequest} from '../../history/operation.ts';

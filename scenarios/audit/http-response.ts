@@ -2,7 +2,7 @@
 
 import type {Fiber} from '../../base/env/fiber.ts';
 import {after} from '../../base/env/fiber.ts';
-import {connectTo, type HttpAnswer} from '../../cluster/etcdctl/commands.ts';
+import {connectTo, type HttpAnswer} from '../../cluster/protocol/etcdctl/commands.ts';
 import type {HttpHead, HttpPart} from '../../server-core/api/payloads.ts';
 import type {ClientStream} from '../../server-core/client/client-stream.ts';
 import type {HttpRequest} from '../../server-core/v2api/http.ts';

@@ -3,7 +3,7 @@
 
 import type {Fiber} from '../../base/env/fiber.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import {requestTimeoutUsOf} from '../../cluster/steps/audit-settings.ts';
+import {requestTimeoutUsOf} from '../../cluster/setup/steps/audit-settings.ts';
 import type {
   LeaseGrantResponse,
   LeaseKeepAliveResponse,

@@ -3,7 +3,7 @@
 
 import type {Fiber} from '../../base/env/fiber.ts';
 import {NO_MEMBER} from '../../base/ids.ts';
-import {requestTimeoutUsOf} from '../../cluster/steps/audit-settings.ts';
+import {requestTimeoutUsOf} from '../../cluster/setup/steps/audit-settings.ts';
 import type {StatusResponse} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import type {Auditor} from './auditor.ts';
 import {expectEqual} from './expect.ts';

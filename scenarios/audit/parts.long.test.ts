@@ -2,8 +2,8 @@
 
 import {expect, test} from 'vitest';
 import {Random} from '../../base/random.ts';
-import {Transcript} from '../../cluster/members/transcript.ts';
-import {AUDIT_PARTS, type AuditParts, isOptionalPart} from '../../cluster/steps/audit-settings.ts';
+import {Transcript} from '../../cluster/control/members/transcript.ts';
+import {AUDIT_PARTS, type AuditParts, isOptionalPart} from '../../cluster/setup/steps/audit-settings.ts';
 import {parsePlan} from '../plan/plan.ts';
 import {runPlan} from '../plan/run-plan.ts';
 

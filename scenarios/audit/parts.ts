@@ -5,7 +5,7 @@
 
 import type {Fiber} from '../../base/env/fiber.ts';
 import {Random} from '../../base/random.ts';
-import type {AuditDraw, AuditParts} from '../../cluster/steps/audit-settings.ts';
+import type {AuditDraw, AuditParts} from '../../cluster/setup/steps/audit-settings.ts';
 
 const ROOT = 'audit';
 

@@ -2,7 +2,7 @@
 // answer of one, and load balancers follow the others. etcd documentation: "Monitoring etcd", "Health Check".
 
 import type {Fiber} from '../../base/env/fiber.ts';
-import {requestTimeoutUsOf} from '../../cluster/steps/audit-settings.ts';
+import {requestTimeoutUsOf} from '../../cluster/setup/steps/audit-settings.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {HTTP_CHANGES} from '../../server-core/release/ledger/http.ts';
 import {LISTENER_PORTS} from '../../server-core/server/listeners.ts';

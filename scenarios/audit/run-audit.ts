@@ -2,8 +2,8 @@
 
 import type {Env} from '../../base/env/env.ts';
 import type {Fiber} from '../../base/env/fiber.ts';
-import {type AuditPart, FIRST_AUDITED} from '../../cluster/steps/audit-settings.ts';
-import type {StepOf} from '../../cluster/steps/steps.ts';
+import {type AuditPart, FIRST_AUDITED} from '../../cluster/setup/steps/audit-settings.ts';
+import type {StepOf} from '../../cluster/setup/steps/steps.ts';
 import {withoutBugs} from '../../server-core/release/ledger/ledger.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import {fixableBugsIn} from '../known-bugs/catalogue.ts';

@@ -3,10 +3,10 @@
 import fc from 'fast-check';
 import {DEFAULTS} from '../../base/defaults.ts';
 import {InputError} from '../../base/input-error.ts';
+import type {AuditPart} from '../../cluster/setup/steps/audit-settings.ts';
+import {AUDIT_PARTS, firstAuditedOf} from '../../cluster/setup/steps/audit-settings.ts';
+import type {Step} from '../../cluster/setup/steps/steps.ts';
 import {JWT_FLAG, JWT_FLAGS, JWT_PAIR_FLAGS} from '../../cluster/setup/token-key.ts';
-import type {AuditPart} from '../../cluster/steps/audit-settings.ts';
-import {AUDIT_PARTS, firstAuditedOf} from '../../cluster/steps/audit-settings.ts';
-import type {Step} from '../../cluster/steps/steps.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {TOKEN_CHANGES} from '../../server-core/release/ledger/tokens.ts';
 import {isSince, minorOf} from '../../server-core/release/release.ts';

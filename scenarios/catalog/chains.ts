@@ -1,7 +1,7 @@
 // Chains of events that random faults rarely complete. The state of the cluster changes while a member is away; the member returns, and must then lead, send a
 // snapshot to the next one, start again, and answer for old revisions.
 import {SECOND_US} from '../../base/time-units.ts';
-import type {Step} from '../../cluster/steps/steps.ts';
+import type {Step} from '../../cluster/setup/steps/steps.ts';
 import type {FailpointName} from '../../server-core/release/failpoints.ts';
 import {minorOf} from '../../server-core/release/release.ts';
 import {absence, crashAtEach, examine, rebuild, wait} from '../operations/chain-steps.ts';

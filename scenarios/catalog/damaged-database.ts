@@ -1,7 +1,7 @@
 // One member has a damaged value in its database. etcd reads it as it is, because bbolt has no checksums for its pages: only members that compare their
 // hashes notice it. Then the member is replaced. Source: https://etcd.io/docs/latest/op-guide/data_corruption/
 import {InputError} from '../../base/input-error.ts';
-import type {Step} from '../../cluster/steps/steps.ts';
+import type {Step} from '../../cluster/setup/steps/steps.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import type {Flags} from '../../server-core/server/qualify-flags.ts';
 import {SINGLE_RELEASES} from '../operations/default-paths.ts';

@@ -3,7 +3,7 @@
 // above their revisions (--bump-revision), so that no revision is used twice.
 
 import * as fc from 'fast-check';
-import type {Step} from '../../cluster/steps/steps.ts';
+import type {Step} from '../../cluster/setup/steps/steps.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {RESTORE_CHANGES} from '../../server-core/release/ledger/restore.ts';
 import {newestOf} from '../../server-core/release/released.ts';

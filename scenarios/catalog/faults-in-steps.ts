@@ -4,8 +4,8 @@
 import * as fc from 'fast-check';
 import {Random} from '../../base/random.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import type {Fault} from '../../cluster/faults/fault-schema.ts';
-import type {Step, StepKind} from '../../cluster/steps/steps.ts';
+import type {Fault} from '../../cluster/control/faults/fault-schema.ts';
+import type {Step, StepKind} from '../../cluster/setup/steps/steps.ts';
 import {minorOf} from '../../server-core/release/release.ts';
 import {DOWNGRADE_PATHS, LEARNER_RELEASES} from '../operations/default-paths.ts';
 import type {LifeDraw} from '../operations/draw-life.ts';

@@ -1,6 +1,6 @@
 // From one member to three or five and back to one; every new member joins as a learner.
 import * as fc from 'fast-check';
-import type {Step} from '../../cluster/steps/steps.ts';
+import type {Step} from '../../cluster/setup/steps/steps.ts';
 import {LEARNER_RELEASES} from '../operations/default-paths.ts';
 import {lifeScenario} from '../operations/draw-life.ts';
 import {checkLearnerRelease} from '../operations/paths.ts';

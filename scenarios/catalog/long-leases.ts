@@ -3,7 +3,7 @@
 
 import * as fc from 'fast-check';
 import {SECOND_US} from '../../base/time-units.ts';
-import type {Fault} from '../../cluster/faults/fault-schema.ts';
+import type {Fault} from '../../cluster/control/faults/fault-schema.ts';
 import {checkpointFlags} from '../plan/lease-checkpoints.ts';
 import {scenario} from '../scenario.ts';
 import {allMembers, between, leader, planArbitrary, trafficArbitrary} from '../search/draw.ts';

@@ -1,6 +1,6 @@
 // The disks of a minority lose or change what was synced, in any way. The others have good copies of everything, so nothing may be lost.
-import {SECTOR_DAMAGES} from '../../cluster/faults/file-roles.ts';
-import type {Step} from '../../cluster/steps/steps.ts';
+import {SECTOR_DAMAGES} from '../../cluster/control/faults/file-roles.ts';
+import type {Step} from '../../cluster/setup/steps/steps.ts';
 import {lyingDiskScenario, REVEALED_US} from '../search/disk-lies.ts';
 
 export const lyingDisks = lyingDiskScenario({

@@ -1,6 +1,6 @@
 // A cluster that stays in the middle of an upgrade: members of two releases run together, with all other operations.
 
-import type {Step} from '../../cluster/steps/steps.ts';
+import type {Step} from '../../cluster/setup/steps/steps.ts';
 import {isSince, minorOf} from '../../server-core/release/release.ts';
 import {TWO_RELEASES} from '../operations/default-paths.ts';
 import {lifeScenario} from '../operations/draw-life.ts';

@@ -2,7 +2,7 @@
 
 import {DEFAULTS} from '../../base/defaults.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import {FIRST_AUDITED} from '../../cluster/steps/audit-settings.ts';
+import {FIRST_AUDITED} from '../../cluster/setup/steps/audit-settings.ts';
 import {hasFlagNamed} from '../../server-core/release/flags.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import {newestOf} from '../../server-core/release/released.ts';

@@ -1,6 +1,6 @@
 // Every member is replaced by one on another machine, with the next release of the path, if any.
 import * as fc from 'fast-check';
-import type {Step} from '../../cluster/steps/steps.ts';
+import type {Step} from '../../cluster/setup/steps/steps.ts';
 import {SINGLE_RELEASES, UPGRADE_PATHS} from '../operations/default-paths.ts';
 import {lifeScenario} from '../operations/draw-life.ts';
 import {checkReplacementPath} from '../operations/paths.ts';

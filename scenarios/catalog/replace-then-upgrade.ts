@@ -4,7 +4,7 @@
 // which means "not started", and etcd adds no members while too few are started. Confirmed with real 3.5.16, 3.5.33 and 3.6.14.
 
 import * as fc from 'fast-check';
-import type {Step} from '../../cluster/steps/steps.ts';
+import type {Step} from '../../cluster/setup/steps/steps.ts';
 import {newestOf} from '../../server-core/release/released.ts';
 import type {LifeDraw, LifeParts} from '../operations/draw-life.ts';
 import {lifeArbitrary} from '../operations/draw-life.ts';

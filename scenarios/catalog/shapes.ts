@@ -1,7 +1,7 @@
 // Chains through the shapes of a cluster: one voter, with and without a learner, two, three and four voters, and clusters that were forced or restored.
 // In each shape members start again, also without a quorum, and each must then answer by itself.
 import type {Random} from '../../base/random.ts';
-import type {Step} from '../../cluster/steps/steps.ts';
+import type {Step} from '../../cluster/setup/steps/steps.ts';
 import {wait} from '../operations/chain-steps.ts';
 import type {Scenario} from '../scenario.ts';
 import type {Chain} from './chain.ts';

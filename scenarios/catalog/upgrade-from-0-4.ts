@@ -3,7 +3,7 @@
 
 import * as fc from 'fast-check';
 import {SECOND_US} from '../../base/time-units.ts';
-import type {Step} from '../../cluster/steps/steps.ts';
+import type {Step} from '../../cluster/setup/steps/steps.ts';
 import {isOf0} from '../../server-core/release/release.ts';
 import type {LifeParts} from '../operations/draw-life.ts';
 import {lifeArbitrary} from '../operations/draw-life.ts';

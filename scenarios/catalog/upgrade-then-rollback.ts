@@ -2,7 +2,7 @@
 // ones, and the cluster version has not changed. Then the upgrade is finished, and the older binary rejects the files
 // of the newer one (etcd-io/etcd#6457, #9306).
 
-import type {Step} from '../../cluster/steps/steps.ts';
+import type {Step} from '../../cluster/setup/steps/steps.ts';
 import {TWO_RELEASES} from '../operations/default-paths.ts';
 import {lifeScenario} from '../operations/draw-life.ts';
 import {checkOneHop, hopOf, rollingSteps, swapSteps} from '../operations/paths.ts';

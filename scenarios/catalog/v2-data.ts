@@ -1,6 +1,6 @@
 // Data of the v2 API leaves its cluster: `etcdctl migrate` copies it to the v3 store, or a new cluster starts from `etcdctl backup`.
 import * as fc from 'fast-check';
-import type {Step} from '../../cluster/steps/steps.ts';
+import type {Step} from '../../cluster/setup/steps/steps.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import type {LifeDraw} from '../operations/draw-life.ts';
 import {lifeScenario} from '../operations/draw-life.ts';

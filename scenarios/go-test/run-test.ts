@@ -3,9 +3,9 @@
 import {CODE_VERSION} from '../../base/code-version.ts';
 import {InputError} from '../../base/input-error.ts';
 import {SCHEDULE_VERSION} from '../../base/schedule-version.ts';
-import {CheckoutFiles, type FileSource, filesOfRecord} from '../../cluster/binary/checkout-files.ts';
-import {ProcessOutput} from '../../cluster/binary/process-output.ts';
-import {locateProgram} from '../../cluster/binary/program-file.ts';
+import {CheckoutFiles, type FileSource, filesOfRecord} from '../../cluster/engines/binary/checkout-files.ts';
+import {ProcessOutput} from '../../cluster/engines/binary/process-output.ts';
+import {locateProgram} from '../../cluster/engines/binary/program-file.ts';
 import {raceFinding} from '../../history/findings/data-race.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import {RaceReader} from '../../history/findings/race-report.ts';

@@ -1,8 +1,8 @@
 // scenarios/operations/chain-steps.ts: the links of a chain, which takes situations in a fixed order. A member that has rebuilt its state
 // wrongly often does no harm until it leads, sends a snapshot, starts again or serves old revisions, so each link ends with that.
 import {must} from '../../base/assert.ts';
-import type {Fault} from '../../cluster/faults/fault-schema.ts';
-import type {Step, StepOf} from '../../cluster/steps/steps.ts';
+import type {Fault} from '../../cluster/control/faults/fault-schema.ts';
+import type {Step, StepOf} from '../../cluster/setup/steps/steps.ts';
 import {FAILPOINT_NAMES, FAILPOINTS_WITH_ERROR, type FailpointName} from '../../server-core/release/failpoints.ts';
 import type {Situation} from '../search/space/scene.ts';
 import type {Script} from '../search/space/script.ts';

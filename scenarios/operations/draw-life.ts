@@ -3,8 +3,8 @@
 import * as fc from 'fast-check';
 import {InputError, OptionError} from '../../base/input-error.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import type {Fault} from '../../cluster/faults/fault-schema.ts';
-import type {Step} from '../../cluster/steps/steps.ts';
+import type {Fault} from '../../cluster/control/faults/fault-schema.ts';
+import type {Step} from '../../cluster/setup/steps/steps.ts';
 import {releaseOfMinorBefore} from '../../server-core/release/released.ts';
 import type {Plan} from '../plan/plan-schema.ts';
 import {initialNames} from '../plan/plan-schema.ts';

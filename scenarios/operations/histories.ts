@@ -3,7 +3,7 @@
 
 import * as fc from 'fast-check';
 import {InputError} from '../../base/input-error.ts';
-import type {Step} from '../../cluster/steps/steps.ts';
+import type {Step} from '../../cluster/setup/steps/steps.ts';
 import {releaseNamed} from '../../library/file/release-range.ts';
 import {compareReleases, isOf0, isSince, minorOf, releaseOf} from '../../server-core/release/release.ts';
 import {isV2Only, newestOf, normalizeRelease, releasesBetween} from '../../server-core/release/released.ts';

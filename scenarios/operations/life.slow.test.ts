@@ -1,7 +1,7 @@
 // A cluster's life as steps: what plans may say, what an operator finds, and what a rolling upgrade looks like from outside.
 import {describe, expect, test} from 'vitest';
 import {InputError} from '../../base/input-error.ts';
-import type {Step} from '../../cluster/steps/steps.ts';
+import type {Step} from '../../cluster/setup/steps/steps.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Plan} from '../plan/plan.ts';
 import {parsePlan} from '../plan/plan.ts';

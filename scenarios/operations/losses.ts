@@ -1,7 +1,7 @@
 // scenarios/operations/losses.ts: what a member sends by itself is lost while the leader stays: proposals, snapshots, entries. It must send them again.
 // A new leader would hide a mistake, because it begins all of that afresh.
 import type {Random} from '../../base/random.ts';
-import type {Fault} from '../../cluster/faults/fault-schema.ts';
+import type {Fault} from '../../cluster/control/faults/fault-schema.ts';
 import type {Script} from '../search/space/script.ts';
 import {STATES} from '../search/space/states.ts';
 import {named} from '../search/space/targets.ts';

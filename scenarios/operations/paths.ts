@@ -2,7 +2,7 @@
 // with a health check after each.
 
 import {OptionError} from '../../base/input-error.ts';
-import type {Step} from '../../cluster/steps/steps.ts';
+import type {Step} from '../../cluster/setup/steps/steps.ts';
 import {compareReleases, isSince, minorOf, releaseOf} from '../../server-core/release/release.ts';
 import type {TakenReleases} from '../../server-core/release/released.ts';
 import {

@@ -1,6 +1,6 @@
 // A cluster that is restored from a snapshot: with a higher revision, and with an older release than the snapshot's.
 import {describe, expect, test} from 'vitest';
-import type {Step} from '../../cluster/steps/steps.ts';
+import type {Step} from '../../cluster/setup/steps/steps.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {parsePlan} from '../plan/plan.ts';
 import {runPlan} from '../plan/run-plan.ts';

@@ -1,7 +1,7 @@
 // scenarios/operations/skips.ts: the results of upgrades that skip minors, from etcd's sources. The version negotiation does not
 // forbid them (isCompatibleWithVers), but an older member might not support what a much newer one writes.
 
-import type {Step} from '../../cluster/steps/steps.ts';
+import type {Step} from '../../cluster/setup/steps/steps.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {HTTP_CHANGES} from '../../server-core/release/ledger/http.ts';
 import {VERSION_CHANGES} from '../../server-core/release/ledger/version.ts';

@@ -1,8 +1,8 @@
 // scenarios/operations/step-problems.ts: steps that cannot work: on an unknown member, a start of a member that runs, a restore without a snapshot.
 // Follows the list as the operator would. After a mistake the member's state is unknown, so that one mistake is reported once.
 import {assert} from '../../base/assert.ts';
-import type {Step, StepKind, StepOf} from '../../cluster/steps/steps.ts';
-import {joinersOf, nameInStep} from '../../cluster/steps/steps.ts';
+import type {Step, StepKind, StepOf} from '../../cluster/setup/steps/steps.ts';
+import {joinersOf, nameInStep} from '../../cluster/setup/steps/steps.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {RESTORE_CHANGES} from '../../server-core/release/ledger/restore.ts';
 

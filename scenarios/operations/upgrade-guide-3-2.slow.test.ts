@@ -2,7 +2,7 @@
 // versions are checked, a member is stopped, gets the new binary and is started, until all have it; and members log
 // what the guide shows.
 import {describe, expect, test} from 'vitest';
-import type {Step} from '../../cluster/steps/steps.ts';
+import type {Step} from '../../cluster/setup/steps/steps.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {parsePlan} from '../plan/plan.ts';
 import {runPlan} from '../plan/run-plan.ts';

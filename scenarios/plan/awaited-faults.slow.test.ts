@@ -2,10 +2,10 @@
 
 import {expect, test} from 'vitest';
 import {SECOND_US} from '../../base/time-units.ts';
+import type {Fault} from '../../cluster/control/faults/fault-schema.ts';
+import {idleFaults} from '../../cluster/control/faults/idle-faults.ts';
 import type {AwaitedState} from '../../cluster/evidence/awaited-states.ts';
 import {AWAITED_STATE_NAMES} from '../../cluster/evidence/awaited-states.ts';
-import type {Fault} from '../../cluster/faults/fault-schema.ts';
-import {idleFaults} from '../../cluster/faults/idle-faults.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import {passUntil} from '../testing/plans.ts';

@@ -1,5 +1,5 @@
 // scenarios/plan/binary-flags.ts: the flags of a plan whose members are binaries, which may have more or fewer than the model.
-import {flagsOfBinary, takesFlag} from '../../cluster/binary/binary-flags.ts';
+import {flagsOfBinary, takesFlag} from '../../cluster/engines/binary/binary-flags.ts';
 import {splitEnvironment} from '../../cluster/setup/environment.ts';
 import {joinFlags, splitUnsimulated} from '../../cluster/setup/unsimulated-flags.ts';
 import type {Build} from '../../history/overrides.ts';

@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest';
-import {findBuildWithDriver} from '../../cluster/binary/driver/testing/with-driver.ts';
+import {findBuildWithDriver} from '../../cluster/engines/binary/driver/testing/with-driver.ts';
 import {onBuilds} from '../../history/engine.ts';
 import {INTERMEDIARY_CLIENT, packageCallsIn} from '../../history/package-calls.ts';
 import {parsePlan} from './plan.ts';

@@ -1,9 +1,9 @@
-// scenarios/plan/examination.ts: the checks of a plan's real processes (cluster/processes/). Most of them come after the
+// scenarios/plan/examination.ts: the checks of a plan's real processes (cluster/probes/processes/). Most of them come after the
 // history has been judged, so they change neither its evidence nor its digest, and only add findings to its record.
-import type {Phases} from '../../cluster/end/phases.ts';
+import type {Phases} from '../../cluster/control/end/phases.ts';
+import {SimulatedCluster} from '../../cluster/engines/simulated/simulated-cluster.ts';
 import type {ClusterPort} from '../../cluster/port.ts';
-import {ProcessChecks, type ProcessScene} from '../../cluster/processes/process-checks.ts';
-import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
+import {ProcessChecks, type ProcessScene} from '../../cluster/probes/processes/process-checks.ts';
 import {countingIn, passesOtherwise, withFindings} from '../../history/counted-findings.ts';
 import {type LeftOutName, leftOutOf} from '../../history/left-out.ts';
 import type {RunRecord} from '../../history/run-record.ts';

@@ -2,7 +2,7 @@
 
 import {describe, expect, test} from 'vitest';
 import {InputError} from '../../base/input-error.ts';
-import type {Step} from '../../cluster/steps/steps.ts';
+import type {Step} from '../../cluster/setup/steps/steps.ts';
 import {newestOf} from '../../server-core/release/released.ts';
 import {ALL_SCENARIOS} from '../catalog.ts';
 import {planOf} from '../run-scenario.ts';

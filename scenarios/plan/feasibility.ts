@@ -2,7 +2,7 @@
 // impossibleSettings() is strict: it names settings with which no run can succeed, and plans with them are rejected before the run.
 // slowSettings() is not: with these settings a correct cluster is perhaps too slow, so a run that made no progress is `unknown`.
 
-import {requestBytesMax} from '../../cluster/end/documented-errors.ts';
+import {requestBytesMax} from '../../cluster/control/end/documented-errors.ts';
 import type {Problem} from '../../cluster/setup/problems.ts';
 import {quorumIsStopped} from '../operations/step-problems.ts';
 import type {Plan} from './plan-schema.ts';

@@ -1,8 +1,8 @@
 // A history that is judged in parts has the findings of the whole one, although the run forgets most of it.
 import {expect, test} from 'vitest';
 import {evidenceOf} from '../../checkers/run-evidence.ts';
-import {evidenceIn} from '../../cluster/end/judge.ts';
-import {JudgedParts} from '../../cluster/end/judged-parts.ts';
+import {evidenceIn} from '../../cluster/control/end/judge.ts';
+import {JudgedParts} from '../../cluster/control/end/judged-parts.ts';
 import {planOf} from '../run-scenario.ts';
 import {LAGGING_FOLLOWERS} from '../testing/plans.ts';
 import {PLAN_VERSION, parsePlan} from './plan.ts';

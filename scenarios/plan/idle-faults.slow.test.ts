@@ -2,8 +2,8 @@
 
 import {expect, test} from 'vitest';
 import {SECOND_US} from '../../base/time-units.ts';
-import type {Fault} from '../../cluster/faults/fault-schema.ts';
-import {idleFaults} from '../../cluster/faults/idle-faults.ts';
+import type {Fault} from '../../cluster/control/faults/fault-schema.ts';
+import {idleFaults} from '../../cluster/control/faults/idle-faults.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {FAILPOINT_NAMES} from '../../server-core/release/failpoints.ts';
 import {parsePlan} from './plan.ts';

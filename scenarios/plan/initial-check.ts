@@ -1,5 +1,5 @@
 // scenarios/plan/initial-check.ts: how long the initial corruption check can keep the members of a plan from serving.
-import {joiningNames} from '../../cluster/steps/steps.ts';
+import {joiningNames} from '../../cluster/setup/steps/steps.ts';
 import {requestTimeoutUs} from '../../server-core/server/config.ts';
 import {qualifyFlags} from '../../server-core/server/qualify-flags.ts';
 import type {Plan} from './plan.ts';

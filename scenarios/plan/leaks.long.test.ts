@@ -5,7 +5,7 @@ import {tmpdir} from 'node:os';
 import {join, resolve} from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {findCurrentBinaries, findGo} from '../../base/testing/outside.ts';
-import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
 import {onBuilds} from '../../history/engine.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {runStored} from '../testing/plans.ts';

@@ -1,6 +1,6 @@
 // scenarios/plan/lease-checkpoints.ts: the flags with which the members store the remaining time of leases. Without them, each new leader gives all leases
 // their whole time again, so a lease of an hour never ends in a cluster that elects a leader every 50 minutes.
-import {CHECKPOINT_PERSIST_FLAG as STORES, storeCheckpoints} from '../../cluster/end/promised-settings.ts';
+import {CHECKPOINT_PERSIST_FLAG as STORES, storeCheckpoints} from '../../cluster/control/end/promised-settings.ts';
 import type {LeaseCheckpoints} from '../../history/lease-log.ts';
 import {featureGatesOf} from '../../server-core/release/feature-gates.ts';
 import {hasFlagNamed} from '../../server-core/release/flags.ts';

@@ -2,10 +2,10 @@
 // which clients receive the same errors without a reason.
 
 import {describe, expect, test} from 'vitest';
-import {DOCUMENTED_ERRORS} from '../../cluster/end/documented-errors.ts';
-import {notIdle} from '../../cluster/end/run-end.ts';
-import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
-import type {Step} from '../../cluster/steps/steps.ts';
+import {DOCUMENTED_ERRORS} from '../../cluster/control/end/documented-errors.ts';
+import {notIdle} from '../../cluster/control/end/run-end.ts';
+import {SimulatedCluster} from '../../cluster/engines/simulated/simulated-cluster.ts';
+import type {Step} from '../../cluster/setup/steps/steps.ts';
 import {onRealMembers} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {planOf} from '../run-scenario.ts';

@@ -2,13 +2,13 @@
 // A cluster without progress is a violation, unless etcd documents the errors that the clients received and had a reason for them, or a
 // setting of the plan may keep a correct cluster from making progress. Timeouts, lost leaders and closed connections alone prove neither.
 
-import type {DocumentedError} from '../../cluster/end/documented-errors.ts';
-import {documentedError, SPACE_EXCEEDED} from '../../cluster/end/documented-errors.ts';
-import {busyComputer, wholeSeconds} from '../../cluster/end/run-end.ts';
-import type {Members} from '../../cluster/members/members.ts';
+import {hasUsers} from '../../cluster/clients/traffic/users.ts';
+import {LEASE_COUNT} from '../../cluster/clients/traffic/workloads/lease-crowd.ts';
+import type {DocumentedError} from '../../cluster/control/end/documented-errors.ts';
+import {documentedError, SPACE_EXCEEDED} from '../../cluster/control/end/documented-errors.ts';
+import {busyComputer, wholeSeconds} from '../../cluster/control/end/run-end.ts';
+import type {Members} from '../../cluster/control/members/members.ts';
 import type {ClusterPort} from '../../cluster/port.ts';
-import {hasUsers} from '../../cluster/traffic/users.ts';
-import {LEASE_COUNT} from '../../cluster/traffic/workloads/lease-crowd.ts';
 import {type Excuse, excused} from '../../history/findings/excuse.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {FrequentError, RequestKind} from '../../history/findings/rules/end-of-run.ts';
@@ -211,7 +211,7 @@ export class Liveness {
   private slowLogins(): Excuse | undefined {
     const {plan, port} = this.options;
     if (port.engine.clock !== 'real' || !hasUsers(plan.traffic)) return undefined;
-    // Real members get the lowest cost if they have the flag: cluster/binary/real-flags.ts.
+    // Real members get the lowest cost if they have the flag: cluster/engines/binary/real-flags.ts.
     const release = releasesOf(plan).find((one) => !hasFlagNamed(one, 'bcrypt-cost'));
     return release === undefined ? undefined : {name: 'slow-logins', release};
   }

@@ -2,12 +2,12 @@
 // those are correct, so that all mistakes of a plan are reported at once.
 
 import {InputError} from '../../base/input-error.ts';
-import {experimentProblems} from '../../cluster/experiments/experiment-schema.ts';
-import {faultProblems} from '../../cluster/faults/fault-problems.ts';
-import {requestProblems} from '../../cluster/requests/request-problems.ts';
+import {requestProblems} from '../../cluster/clients/requests/request-problems.ts';
+import {tlsProblems} from '../../cluster/clients/tls/tls-problems.ts';
+import {faultProblems} from '../../cluster/control/faults/fault-problems.ts';
+import {experimentProblems} from '../../cluster/probes/experiments/experiment-schema.ts';
 import type {Problem} from '../../cluster/setup/problems.ts';
-import type {StepKind} from '../../cluster/steps/steps.ts';
-import {tlsProblems} from '../../cluster/tls/tls-problems.ts';
+import type {StepKind} from '../../cluster/setup/steps/steps.ts';
 import {hasFlagNamed} from '../../server-core/release/flags.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import type {FlagOutcome, Flags} from '../../server-core/server/qualify-flags.ts';

@@ -1,7 +1,7 @@
 // Flags and histories of a plan: which ones are rejected in one line, and the effect of flags on members during a plan.
 import {expect, test} from 'vitest';
 import {InputError} from '../../base/input-error.ts';
-import type {Step} from '../../cluster/steps/steps.ts';
+import type {Step} from '../../cluster/setup/steps/steps.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import {planOf} from '../run-scenario.ts';

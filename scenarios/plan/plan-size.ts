@@ -4,7 +4,7 @@
 
 import {LIMITS} from '../../base/limits.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import {requestCountOf} from '../../cluster/requests/request-schema.ts';
+import {requestCountOf} from '../../cluster/clients/requests/request-schema.ts';
 import type {Problem} from '../../cluster/setup/problems.ts';
 import type {Plan} from './plan-schema.ts';
 import {isRepeated, repetitionCountOf} from './repetitions.ts';

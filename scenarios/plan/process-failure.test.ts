@@ -2,10 +2,10 @@
 import {afterEach, expect, test, vi} from 'vitest';
 import {sleepUs} from '../../base/env/fiber.ts';
 import {ProgramPanic} from '../../base/env/program-panic.ts';
-import {TesterPrograms} from '../../cluster/members/process-failure.ts';
+import {RequestGenerator} from '../../cluster/clients/traffic/traffic-client.ts';
+import {TesterPrograms} from '../../cluster/control/members/process-failure.ts';
+import {SimulatedCluster} from '../../cluster/engines/simulated/simulated-cluster.ts';
 import {Operator} from '../../cluster/operator/operator.ts';
-import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
-import {RequestGenerator} from '../../cluster/traffic/traffic-client.ts';
 import {verdictOf, verdictOfAll} from '../../history/verdict.ts';
 import {Watcher} from '../../server-core/client/watcher.ts';
 import {WriteTxn} from '../../server-core/mvcc/write-txn.ts';

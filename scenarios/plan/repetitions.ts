@@ -2,8 +2,8 @@
 // attempt seldom hits. So each repetition has other gaps between its moves, which are drawn from the seed of the run.
 
 import type {Random} from '../../base/random.ts';
-import type {Fault} from '../../cluster/faults/fault-schema.ts';
-import type {PlannedCall, RequestGroup} from '../../cluster/requests/request-schema.ts';
+import type {PlannedCall, RequestGroup} from '../../cluster/clients/requests/request-schema.ts';
+import type {Fault} from '../../cluster/control/faults/fault-schema.ts';
 import type {Plan} from './plan-schema.ts';
 
 /** A long gap is there to wait for something, such as a restart. It must stay long enough for that. */

@@ -1,35 +1,35 @@
-// scenarios/plan/run.ts: what happens in the run of a plan: a phase with faults, then the end of every run (cluster/end/), in which the clients of
+// scenarios/plan/run.ts: what happens in the run of a plan: a phase with faults, then the end of every run (cluster/control/end/), in which the clients of
 // the plan must make progress. Both worlds run it; how time passes is the matter of scenarios/plan/run-plan.ts.
 
 import type {Env} from '../../base/env/env.ts';
 import type {Fiber} from '../../base/env/fiber.ts';
 import {sleepUs} from '../../base/env/fiber.ts';
-import {LOOK_EVERY_US, type Phases} from '../../cluster/end/phases.ts';
-import {type EndingRun, IDLE_US_MAX, type ProgressDemand, RunEnd} from '../../cluster/end/run-end.ts';
-import {clientAddress} from '../../cluster/etcdctl/commands.ts';
+import {Intermediary} from '../../cluster/clients/intermediary/intermediary.ts';
+import {PlannedRequests, REQUESTS_HOST} from '../../cluster/clients/requests/planned-requests.ts';
+import {RudeConnections} from '../../cluster/clients/requests/rude-connections.ts';
+import {type RunTls, startTls} from '../../cluster/clients/tls/run-tls.ts';
+import {disturbs} from '../../cluster/clients/tls/tls-schema.ts';
+import {startBackground} from '../../cluster/clients/traffic/background-traffic.ts';
+import {trafficClient} from '../../cluster/clients/traffic/traffic-client.ts';
+import {userOfClient} from '../../cluster/clients/traffic/users.ts';
+import {LOOK_EVERY_US, type Phases} from '../../cluster/control/end/phases.ts';
+import {type EndingRun, IDLE_US_MAX, type ProgressDemand, RunEnd} from '../../cluster/control/end/run-end.ts';
+import {Nemesis} from '../../cluster/control/faults/nemesis.ts';
+import type {Member} from '../../cluster/control/members/members.ts';
+import {Members} from '../../cluster/control/members/members.ts';
+import {TesterPrograms} from '../../cluster/control/members/process-failure.ts';
+import type {Transcript} from '../../cluster/control/members/transcript.ts';
 import type {RecordedMember} from '../../cluster/evidence/cluster-recording.ts';
 import type {Moments} from '../../cluster/evidence/moments.ts';
-import {stepsIn} from '../../cluster/experiments/experiment-schema.ts';
-import {Experimenter, type ExperimentsObserver} from '../../cluster/experiments/experimenter.ts';
-import {Nemesis} from '../../cluster/faults/nemesis.ts';
-import {Intermediary} from '../../cluster/intermediary/intermediary.ts';
-import type {Member} from '../../cluster/members/members.ts';
-import {Members} from '../../cluster/members/members.ts';
-import {TesterPrograms} from '../../cluster/members/process-failure.ts';
-import type {Transcript} from '../../cluster/members/transcript.ts';
 import type {StepComparison} from '../../cluster/operator/look.ts';
 import {Operator} from '../../cluster/operator/operator.ts';
 import type {ClusterPort, ProgramHandle, StartSpec} from '../../cluster/port.ts';
-import type {ProcessChecks} from '../../cluster/processes/process-checks.ts';
-import {PlannedRequests, REQUESTS_HOST} from '../../cluster/requests/planned-requests.ts';
-import {RudeConnections} from '../../cluster/requests/rude-connections.ts';
+import {stepsIn} from '../../cluster/probes/experiments/experiment-schema.ts';
+import {Experimenter, type ExperimentsObserver} from '../../cluster/probes/experiments/experimenter.ts';
+import type {ProcessChecks} from '../../cluster/probes/processes/process-checks.ts';
+import {clientAddress} from '../../cluster/protocol/etcdctl/commands.ts';
+import {joiningNames} from '../../cluster/setup/steps/steps.ts';
 import {joinFlags} from '../../cluster/setup/unsimulated-flags.ts';
-import {joiningNames} from '../../cluster/steps/steps.ts';
-import {type RunTls, startTls} from '../../cluster/tls/run-tls.ts';
-import {disturbs} from '../../cluster/tls/tls-schema.ts';
-import {startBackground} from '../../cluster/traffic/background-traffic.ts';
-import {trafficClient} from '../../cluster/traffic/traffic-client.ts';
-import {userOfClient} from '../../cluster/traffic/users.ts';
 import {clientOf} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';

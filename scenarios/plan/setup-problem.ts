@@ -2,9 +2,9 @@
 // a flag that they lack. That is never a verdict about etcd.
 
 import {SetupProblem} from '../../base/input-error.ts';
-import {locateBuild, noDriverIn} from '../../cluster/binary/build-file.ts';
-import {restoreTools, toolNextTo} from '../../cluster/binary/tool-commands.ts';
-import {needsBinaryFor} from '../../cluster/intermediary/intermediary.ts';
+import {needsBinaryFor} from '../../cluster/clients/intermediary/intermediary.ts';
+import {locateBuild, noDriverIn} from '../../cluster/engines/binary/build-file.ts';
+import {restoreTools, toolNextTo} from '../../cluster/engines/binary/tool-commands.ts';
 import type {Engine} from '../../history/engine.ts';
 import type {Build} from '../../history/overrides.ts';
 import {usesDriver} from '../../history/uses-driver.ts';

@@ -1,8 +1,8 @@
 // Stalls inside functions, faults at lines of the log, and Go variables, on real binaries.
 import {describe, expect, test} from 'vitest';
 import {findCurrentBinaries, findRealBinaries} from '../../base/testing/outside.ts';
-import {findBuilds} from '../../cluster/binary/find-builds.ts';
-import {idleFaults} from '../../cluster/faults/idle-faults.ts';
+import {idleFaults} from '../../cluster/control/faults/idle-faults.ts';
+import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
 import {onBuilds} from '../../history/engine.ts';
 import {notesAbout} from '../../history/notes.ts';
 import {innerStallsIn} from '../../history/stalls.ts';

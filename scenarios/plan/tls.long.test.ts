@@ -1,8 +1,8 @@
 // Plans with TLS, on real binaries.
 import {describe, expect, test} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
-import {findBuildWithDriver} from '../../cluster/binary/driver/testing/with-driver.ts';
-import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {findBuildWithDriver} from '../../cluster/engines/binary/driver/testing/with-driver.ts';
+import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
 import {UNLIMITED} from '../../explain/repeat/budget.ts';
 import {shrinkPlan} from '../../explain/shrink/shrink-plan.ts';
 import {onBuilds} from '../../history/engine.ts';

@@ -1,7 +1,8 @@
 // scenarios/plan/token-ttl.ts: how long the members of a plan keep a token that is not used.
-import {commonTokenTtlUs} from '../../cluster/end/promised-settings.ts';
-import {apiCallsOf} from '../../cluster/requests/request-schema.ts';
-import {hasUsers} from '../../cluster/traffic/users.ts';
+
+import {apiCallsOf} from '../../cluster/clients/requests/request-schema.ts';
+import {hasUsers} from '../../cluster/clients/traffic/users.ts';
+import {commonTokenTtlUs} from '../../cluster/control/end/promised-settings.ts';
 import type {Plan} from './plan-schema.ts';
 import {releasesOf} from './plan-schema.ts';
 

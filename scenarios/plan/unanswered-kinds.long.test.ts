@@ -4,7 +4,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
-import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
 import {onBuilds} from '../../history/engine.ts';
 import {GoTable} from '../../sim/linux/executable/go-table.ts';
 import {withCodeAt} from '../../sim/linux/testing/changed-program.ts';

@@ -1,7 +1,7 @@
 // Requests of a plan that are never sent are reported, each with its reason.
 
 import {expect, test} from 'vitest';
-import {unsentRequests} from '../../cluster/requests/unsent-requests.ts';
+import {unsentRequests} from '../../cluster/clients/requests/unsent-requests.ts';
 import {parsePlan} from './plan.ts';
 import {runPlan} from './run-plan.ts';
 

@@ -1,10 +1,11 @@
 // scenarios/plan/walk-plan.ts: visits each place of a plan that names a member or a release, and each call. It knows
 // these places by their types, so a key or value that only looks like a member or a release is never taken for one.
-import type {Experiment, Move} from '../../cluster/experiments/experiment-schema.ts';
-import type {Fault} from '../../cluster/faults/fault-schema.ts';
-import type {PlannedCall, RequestGroup} from '../../cluster/requests/request-schema.ts';
-import type {Step} from '../../cluster/steps/steps.ts';
-import {withTlsMembers} from '../../cluster/tls/tls-schema.ts';
+
+import type {PlannedCall, RequestGroup} from '../../cluster/clients/requests/request-schema.ts';
+import {withTlsMembers} from '../../cluster/clients/tls/tls-schema.ts';
+import type {Fault} from '../../cluster/control/faults/fault-schema.ts';
+import type {Experiment, Move} from '../../cluster/probes/experiments/experiment-schema.ts';
+import type {Step} from '../../cluster/setup/steps/steps.ts';
 import type {Plan} from './plan-schema.ts';
 
 /** Each function returns what takes the place of its argument. */

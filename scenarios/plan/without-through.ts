@@ -1,5 +1,5 @@
 // scenarios/plan/without-through.ts: the same plan with callers who reach the members directly.
-import {type Fault, isClientFault} from '../../cluster/faults/fault-schema.ts';
+import {type Fault, isClientFault} from '../../cluster/control/faults/fault-schema.ts';
 import type {Plan} from './plan.ts';
 
 const isAimedAtProgram = (fault: Fault): boolean =>

@@ -1,7 +1,7 @@
 // scenarios/search/change-stalls.ts: what the search adds to a plan that goes through a changed client or proxy. A new race has
 // its window in the changed code, so goroutines stall at a few of its lines.
 import {Random} from '../../base/random.ts';
-import type {Fault} from '../../cluster/faults/fault-schema.ts';
+import type {Fault} from '../../cluster/control/faults/fault-schema.ts';
 import {type Plan, parsePlan} from '../plan/plan.ts';
 import {validPlan} from '../plan/valid-plan.ts';
 

@@ -1,14 +1,15 @@
 // scenarios/search/constraints.ts: the one table of what a drawn or changed plan must not contain, each with its reason.
 // A plan that a user writes is not limited by it.
-import type {Fault} from '../../cluster/faults/fault-schema.ts';
-import {GENERATED_ROOT} from '../../cluster/generator/auth.ts';
-import {type Fields, fieldsOf, textOf} from '../../cluster/generator/bindings.ts';
-import type {Plain} from '../../cluster/generator/codec.ts';
-import {featuresOf} from '../../cluster/generator/features.ts';
-import {type ApiCall, apiCallsOf, isApiCall, type PlannedCall} from '../../cluster/requests/request-schema.ts';
-import type {StepKind} from '../../cluster/steps/steps.ts';
-import {canHaveUsers, hasUsers} from '../../cluster/traffic/users.ts';
-import {type AvoidedTraffic, maySend} from '../../cluster/traffic/workloads/known-defects.ts';
+
+import {type ApiCall, apiCallsOf, isApiCall, type PlannedCall} from '../../cluster/clients/requests/request-schema.ts';
+import {canHaveUsers, hasUsers} from '../../cluster/clients/traffic/users.ts';
+import {type AvoidedTraffic, maySend} from '../../cluster/clients/traffic/workloads/known-defects.ts';
+import type {Fault} from '../../cluster/control/faults/fault-schema.ts';
+import {GENERATED_ROOT} from '../../cluster/protocol/generator/auth.ts';
+import {type Fields, fieldsOf, textOf} from '../../cluster/protocol/generator/bindings.ts';
+import type {Plain} from '../../cluster/protocol/generator/codec.ts';
+import {featuresOf} from '../../cluster/protocol/generator/features.ts';
+import type {StepKind} from '../../cluster/setup/steps/steps.ts';
 import type {TrafficName} from '../../history/left-out.ts';
 import {mvccBehaviours} from '../../server-core/mvcc/behaviours.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';

@@ -3,9 +3,9 @@
 
 import {DEFAULTS} from '../../base/defaults.ts';
 import {Random} from '../../base/random.ts';
-import type {Fault} from '../../cluster/faults/fault-schema.ts';
-import {KEEP_PAGE_CACHE} from '../../cluster/faults/fault-scope.ts';
-import {maySend} from '../../cluster/traffic/workloads/known-defects.ts';
+import {maySend} from '../../cluster/clients/traffic/workloads/known-defects.ts';
+import type {Fault} from '../../cluster/control/faults/fault-schema.ts';
+import {KEEP_PAGE_CACHE} from '../../cluster/control/faults/fault-scope.ts';
 import {featureGatesOf, gateNamed} from '../../server-core/release/feature-gates.ts';
 import {hasFlagNamed} from '../../server-core/release/flags.ts';
 import {isSince, numbersOf} from '../../server-core/release/release.ts';

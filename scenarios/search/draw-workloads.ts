@@ -2,10 +2,10 @@
 // workload on its own, so that a new one leaves what the seeds of all others draw as it was.
 
 import {Random} from '../../base/random.ts';
+import type {WorkloadName} from '../../cluster/clients/traffic/traffic-schema.ts';
+import {WORKLOAD_NAMES} from '../../cluster/clients/traffic/traffic-schema.ts';
+import {canHaveUsers} from '../../cluster/clients/traffic/users.ts';
 import {JWT_FLAG, JWT_FLAGS} from '../../cluster/setup/token-key.ts';
-import type {WorkloadName} from '../../cluster/traffic/traffic-schema.ts';
-import {WORKLOAD_NAMES} from '../../cluster/traffic/traffic-schema.ts';
-import {canHaveUsers} from '../../cluster/traffic/users.ts';
 import type {TrafficName} from '../../history/left-out.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {MAINTENANCE_CHANGES} from '../../server-core/release/ledger/maintenance.ts';

@@ -1,7 +1,7 @@
 // Random faults at functions find known bugs in Debian's binaries, without the cases that were written for them.
 import {describe, expect, test} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
-import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
 import {onBuilds, overridesFor} from '../../history/engine.ts';
 import {NO_EXEMPTIONS_OVERRIDE} from '../../history/overrides.ts';
 import {runScenario} from '../run-scenario.ts';

@@ -1,9 +1,9 @@
 // What the generator draws. Nothing runs here.
 import {describe, expect, test} from 'vitest';
 import {Random} from '../../base/random.ts';
+import {apiCallsOf} from '../../cluster/clients/requests/request-schema.ts';
 import {AWAITED_STATE_NAMES} from '../../cluster/evidence/awaited-states.ts';
-import {sharedCodec} from '../../cluster/generator/codec.ts';
-import {apiCallsOf} from '../../cluster/requests/request-schema.ts';
+import {sharedCodec} from '../../cluster/protocol/generator/codec.ts';
 import {onBuilds, overridesFor} from '../../history/engine.ts';
 import {NO_EXEMPTIONS_OVERRIDE} from '../../history/overrides.ts';
 import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';

@@ -3,10 +3,10 @@
 
 import {must} from '../../base/assert.ts';
 import type {Random} from '../../base/random.ts';
-import {obstacleTo} from '../../cluster/faults/fault-needs.ts';
-import type {Fault} from '../../cluster/faults/fault-schema.ts';
-import {commonFeatures} from '../../cluster/generator/features.ts';
-import {canHaveUsers} from '../../cluster/traffic/users.ts';
+import {canHaveUsers} from '../../cluster/clients/traffic/users.ts';
+import {obstacleTo} from '../../cluster/control/faults/fault-needs.ts';
+import type {Fault} from '../../cluster/control/faults/fault-schema.ts';
+import {commonFeatures} from '../../cluster/protocol/generator/features.ts';
 import {type Engine, offers} from '../../history/engine.ts';
 import {isServed} from '../../server-core/etcdserverpb/served.ts';
 import {hasFlagNamed} from '../../server-core/release/flags.ts';

@@ -1,7 +1,7 @@
 // scenarios/search/program-faults.ts: when the faults for the user's program come. If a run without faults has shown what
 // the program does, they are spread over that. Otherwise they take turns.
 import {SECOND_US} from '../../base/time-units.ts';
-import type {Fault} from '../../cluster/faults/fault-schema.ts';
+import type {Fault} from '../../cluster/control/faults/fault-schema.ts';
 import type {ProgramProfile} from '../../history/go-program.ts';
 import {oneIn} from './space/odds.ts';
 import {

@@ -1,7 +1,7 @@
 // scenarios/search/race-stalls.ts: what the search adds for builds with Go's race detector. A goroutine that runs until it
 // blocks soon passes some lock or channel, and that orders its accesses before those of the next goroutine by chance. One that
 // stalls just before it leaves them unordered, so the detector can report them.
-import type {Fault} from '../../cluster/faults/fault-schema.ts';
+import type {Fault} from '../../cluster/control/faults/fault-schema.ts';
 import type {Build} from '../../history/overrides.ts';
 import type {Plan} from '../plan/plan-schema.ts';
 

@@ -2,7 +2,7 @@
 import {join} from 'node:path';
 import {expect, test, vi} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
-import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
 import {onBuilds, overridesFor} from '../../history/engine.ts';
 import {Lessor} from '../../server-core/lease/lessor.ts';
 import {planOf, runScenario} from '../run-scenario.ts';

@@ -1,6 +1,6 @@
 // scenarios/search/sample.ts: strings drawn situations together. Each run takes only a few entries of each table, and uses them again and
 // again, so that they meet each other (swarm testing: Groce and others, ISSTA 2012).
-import type {Fault, Target} from '../../cluster/faults/fault-schema.ts';
+import type {Fault, Target} from '../../cluster/control/faults/fault-schema.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import {explore} from './space/explore.ts';
 import {type DrawnFaultKind, drawFault} from './space/faults.ts';

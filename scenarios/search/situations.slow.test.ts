@@ -1,7 +1,7 @@
 // Each situation of the table happens when a script takes it, with and without an operator.
 import {expect, test} from 'vitest';
 import {Random} from '../../base/random.ts';
-import {idleFaults} from '../../cluster/faults/idle-faults.ts';
+import {idleFaults} from '../../cluster/control/faults/idle-faults.ts';
 import {notesAbout} from '../../history/notes.ts';
 import {parsePlan} from '../plan/plan.ts';
 import {runPlan} from '../plan/run-plan.ts';

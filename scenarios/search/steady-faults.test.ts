@@ -1,7 +1,7 @@
 // Faults in quick succession only find something if they hit whom they mean: the old leader is still cut off when another member leads, and that one is killed.
 import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
-import type {Fault} from '../../cluster/faults/fault-schema.ts';
+import type {Fault} from '../../cluster/control/faults/fault-schema.ts';
 import {planOf, runScenario} from '../run-scenario.ts';
 import {steadyFaults} from './steady-faults.ts';
 

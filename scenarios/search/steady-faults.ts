@@ -3,7 +3,7 @@
 import * as fc from 'fast-check';
 import {Random} from '../../base/random.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import type {Fault, Target} from '../../cluster/faults/fault-schema.ts';
+import type {Fault, Target} from '../../cluster/control/faults/fault-schema.ts';
 import {newestOf} from '../../server-core/release/released.ts';
 import {type Plan, planSchema} from '../plan/plan-schema.ts';
 import {between} from './draw.ts';

@@ -1,5 +1,5 @@
 // scenarios/search/undrawn.ts: the traffic that the scenario of a plan never draws for it, because of known bugs of etcd.
-import {maySend} from '../../cluster/traffic/workloads/known-defects.ts';
+import {maySend} from '../../cluster/clients/traffic/workloads/known-defects.ts';
 import type {TrafficName} from '../../history/left-out.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import {hasAudit} from '../audits.ts';

@@ -1,6 +1,6 @@
 // Every workload runs in a cluster without faults, uses the API, and ends with the run.
 import {expect, test} from 'vitest';
-import {WORKLOAD_NAMES} from '../../cluster/traffic/traffic-schema.ts';
+import {WORKLOAD_NAMES} from '../../cluster/clients/traffic/traffic-schema.ts';
 import {planOf, runScenario} from '../run-scenario.ts';
 
 const overrides = (name: string) => [

@@ -1,4 +1,4 @@
-// server-core/client/client.ts: an etcd client: clientv3's handling of a call. Users: cluster/traffic/traffic-client.ts and all
+// server-core/client/client.ts: an etcd client: clientv3's handling of a call. Users: cluster/clients/traffic/traffic-client.ts and all
 // other simulated clients; watches, leases and recipes are in watcher.ts, lease-client.ts and concurrency.ts, which use
 // a Client. Sources: client/v3 client.go, retry_interceptor.go, options.go (3.3.25, 3.4.23, 3.5.16, 3.6.0). `release`
 // is the client's own release; it may differ from the servers'.

@@ -331,7 +331,7 @@ function takeFlag(release: string, settings: FlagSettings, given: GivenFlag): vo
   const {name} = given;
   const flag = must(flagNamed(name), 'the flag was looked up before');
   if (!hasFlag(release, flag)) throw new FlagRefusal(`flag provided but not defined: -${name}`);
-  // These are read where the member is started: cluster/members/start-of-0-4.ts.
+  // These are read where the member is started: cluster/control/members/start-of-0-4.ts.
   if (isOf0(release) && READ_BY_0_4.includes(name)) return;
   if (gateOfOldFlag(name) !== undefined) {
     readBool(given);

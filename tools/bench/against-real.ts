@@ -1,7 +1,7 @@
 // tools/bench/against-real.ts: checked runs and checked operations per CPU second, simulated against real members, with the same plans. For Linux.
 // The CPU time is that of this process and of all processes that it has started: members, clients, relays and checks, in both worlds.
 import {setTimeout as sleepMs} from 'node:timers/promises';
-import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {runPlanOnBinaries} from '../../runs/jobs/run-on-binaries.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';

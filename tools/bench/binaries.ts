@@ -1,6 +1,6 @@
 // tools/bench/binaries.ts: a real binary on the virtual clock, against the same binary in real time.
 import {readFileSync} from 'node:fs';
-import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
 import {onBuilds, type VirtualEngine} from '../../history/engine.ts';
 import {runPlanOnBinaries} from '../../runs/jobs/run-on-binaries.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';

@@ -1,7 +1,7 @@
 // tools/bench/first-stage.ts: the CPU time of the differential test and the costs. One binary stands for both builds, and a function is
 // named as its change, so no difference is examined.
 import {must} from '../../base/assert.ts';
-import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
 import {groupsOf} from '../../runs/baseline/cost/groups.ts';
 import {compareCosts} from '../../runs/baseline/cost/part.ts';
 import {runBatch} from '../../runs/baseline/differential/part.ts';

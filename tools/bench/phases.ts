@@ -4,7 +4,7 @@ import {readFileSync} from 'node:fs';
 import {cpuSeconds} from '../../base/host/cpu-time.ts';
 import {cpuTicksOf} from '../../base/host/process-usage.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
 import {onBuilds, overridesFor} from '../../history/engine.ts';
 import type {RunJob} from '../../runs/jobs/job.ts';
 import {runJob} from '../../runs/jobs/run-job.ts';

@@ -1,6 +1,6 @@
 // tools/bench/processes.ts: what the checks for leaks, hangs and limits add to a run of the search, and which part of its
 // CPU time goes to crowds, long histories and connections that misbehave.
-import {isApiCall, type PlannedCall} from '../../cluster/requests/request-schema.ts';
+import {isApiCall, type PlannedCall} from '../../cluster/clients/requests/request-schema.ts';
 import {overridesFor} from '../../history/engine.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';

@@ -1,6 +1,6 @@
 // tools/bench/race-detector.ts: what Go's race detector adds to the CPU time of a run of the search.
 
-import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
 import {onBuilds, overridesFor} from '../../history/engine.ts';
 import {isIndependent} from '../../history/findings/independent.ts';
 import {runJob} from '../../runs/jobs/run-job.ts';

@@ -1,7 +1,7 @@
 // tools/bench/release-costs.ts: what a few actions cost on several releases, for the table in docs/contributors/search.md.
 import {join} from 'node:path';
 import {must} from '../../base/assert.ts';
-import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
 import type {Measure} from '../../reports/baseline/cost-summary.ts';
 import {costsOf} from '../../runs/baseline/cost/measure.ts';
 import {Catalog} from '../../runs/baseline/experiments/actions/catalog.ts';

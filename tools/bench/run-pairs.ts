@@ -2,8 +2,8 @@
 // that other load on the machine is the same for each way.
 import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
-import {withDriver} from '../../cluster/binary/driver/find-driver.ts';
-import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {withDriver} from '../../cluster/engines/binary/driver/find-driver.ts';
+import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
 import {onBuilds, type VirtualEngine} from '../../history/engine.ts';
 import {isIndependent} from '../../history/findings/independent.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';

@@ -1,5 +1,5 @@
 // tools/bench/stops.ts: how often real members stop for the supervisor. Unlike a time, that means the same under emulation.
-import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
 import {onBuilds} from '../../history/engine.ts';
 import {runPlan} from '../../scenarios/plan/run-plan.ts';
 import {Tracee} from '../../sim/linux/tracing/tracee.ts';

@@ -4,7 +4,7 @@ import {readdirSync} from 'node:fs';
 import {join} from 'node:path';
 import {must} from '../../base/assert.ts';
 import {PLANTS} from '../../cluster/plants.ts';
-import {HOLDERS} from '../../cluster/processes/holders.ts';
+import {HOLDERS} from '../../cluster/probes/processes/holders.ts';
 import {ETCD_CHECKS} from '../../history/findings/checks.ts';
 import type {Case} from '../../library/api/case.ts';
 import {loadCases} from '../../library/file/load-case.ts';

@@ -7,8 +7,8 @@ import {mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {setTimeout as sleep} from 'node:timers/promises';
-import {reservePorts} from '../../cluster/real/free-ports.ts';
-import {plainFlags, startEtcd} from '../../cluster/real/start-etcd.ts';
+import {reservePorts} from '../../cluster/engines/real/free-ports.ts';
+import {plainFlags, startEtcd} from '../../cluster/engines/real/start-etcd.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import type {Call} from './commands.ts';
 

@@ -2,8 +2,8 @@
 // crash. Responses are not checked here (`etcdsim compare` does that). They only provide values for later calls, and
 // the newest acknowledged revision, which must survive every crash.
 import {InputError} from '../../base/input-error.ts';
-import {fixedCall} from '../../cluster/generator/arbitraries.ts';
-import type {Shared} from '../../cluster/generator/bindings.ts';
+import {fixedCall} from '../../cluster/protocol/generator/arbitraries.ts';
+import type {Shared} from '../../cluster/protocol/generator/bindings.ts';
 import {
   type Bindings,
   bindAnswer,
@@ -13,9 +13,9 @@ import {
   nameAdded,
   noteHeader,
   resolve,
-} from '../../cluster/generator/bindings.ts';
-import type {CallOp} from '../../cluster/generator/call-sequence.ts';
-import type {Codec, Plain} from '../../cluster/generator/codec.ts';
+} from '../../cluster/protocol/generator/bindings.ts';
+import type {CallOp} from '../../cluster/protocol/generator/call-sequence.ts';
+import type {Codec, Plain} from '../../cluster/protocol/generator/codec.ts';
 import type {ComparedCluster, Reply} from '../../commands/fidelity/wire/compared-cluster.ts';
 import type {PendingCall} from '../../commands/fidelity/wire/wire-calls.ts';
 import {type InFlightRound, ROOT_PASSWORD} from './sequence.ts';

@@ -2,8 +2,8 @@
 // simulated clusters.
 import {describe, expect, test} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
-import {findEtcd} from '../../cluster/binary/etcd-binary.ts';
-import {loadCodec} from '../../cluster/generator/codec.ts';
+import {findEtcd} from '../../cluster/engines/binary/etcd-binary.ts';
+import {loadCodec} from '../../cluster/protocol/generator/codec.ts';
 import {startCompared} from '../../commands/fidelity/wire/compared-cluster.ts';
 import {simulatedLike} from '../../commands/fidelity/wire/fresh-clusters.ts';
 import type {DataDirs} from './data-dirs.ts';

@@ -4,11 +4,11 @@
 // does not start on the directories is a difference, not a failure of the exchange.
 import {must} from '../../base/assert.ts';
 import {Random} from '../../base/random.ts';
-import type {EtcdBinary} from '../../cluster/binary/etcd-binary.ts';
-import {type Codec, loadCodec, type Plain} from '../../cluster/generator/codec.ts';
+import type {EtcdBinary} from '../../cluster/engines/binary/etcd-binary.ts';
+import type {RealCluster} from '../../cluster/engines/real/real-cluster.ts';
+import type {SimulatedCluster} from '../../cluster/engines/simulated/simulated-cluster.ts';
 import type {ClusterPort} from '../../cluster/port.ts';
-import type {RealCluster} from '../../cluster/real/real-cluster.ts';
-import type {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
+import {type Codec, loadCodec, type Plain} from '../../cluster/protocol/generator/codec.ts';
 import {firstMismatch} from '../../commands/fidelity/compare/comparison-rules.ts';
 import type {ComparedCluster} from '../../commands/fidelity/wire/compared-cluster.ts';
 import {ClusterStopped, startCompared} from '../../commands/fidelity/wire/compared-cluster.ts';

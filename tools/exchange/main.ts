@@ -9,7 +9,7 @@ import {InputError} from '../../base/input-error.ts';
 import {EXIT_INPUT, EXIT_OK, EXIT_VIOLATION} from '../../cli/exit-code.ts';
 import {parseSeeds} from '../../cli/options/values.ts';
 import {tableLines} from '../../cli/output/table.ts';
-import {type EtcdBinary, findEtcd} from '../../cluster/binary/etcd-binary.ts';
+import {type EtcdBinary, findEtcd} from '../../cluster/engines/binary/etcd-binary.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import {type ExchangeResult, exchangeSeed} from './exchange.ts';
 import {AMOUNT_HEAD, amountRows, differenceLines, OUTCOME_HEAD, outcomeRows} from './report.ts';

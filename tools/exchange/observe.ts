@@ -2,8 +2,8 @@
 // plain data. Two clusters on equal directories must give equal observations. Not included: raft term and index
 // (elections), sizes, leader.
 import {InputError} from '../../base/input-error.ts';
-import {type Fields, fieldsOf, textOf} from '../../cluster/generator/bindings.ts';
-import type {Codec, Plain} from '../../cluster/generator/codec.ts';
+import {type Fields, fieldsOf, textOf} from '../../cluster/protocol/generator/bindings.ts';
+import type {Codec, Plain} from '../../cluster/protocol/generator/codec.ts';
 import type {ComparedCluster, Reply} from '../../commands/fidelity/wire/compared-cluster.ts';
 import {ClusterStopped} from '../../commands/fidelity/wire/compared-cluster.ts';
 import {ROOT_PASSWORD} from './sequence.ts';

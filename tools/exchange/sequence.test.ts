@@ -1,5 +1,5 @@
 import {describe, expect, test} from 'vitest';
-import type {CallOp} from '../../cluster/generator/call-sequence.ts';
+import type {CallOp} from '../../cluster/protocol/generator/call-sequence.ts';
 import {DIRECTIONS, drawSequence} from './sequence.ts';
 
 const SEEDS = Array.from({length: 20}, (_, index) => index + 1);

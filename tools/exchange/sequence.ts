@@ -4,11 +4,11 @@
 // remain. It omits reads (they leave nothing on a disk), leases that would expire before they are checked, and
 // operations whose result differs between members (18667: see withoutPast).
 import {Random} from '../../base/random.ts';
-import {fixedCall, reference} from '../../cluster/generator/arbitraries.ts';
-import {type CallOp, flatten} from '../../cluster/generator/call-sequence.ts';
-import type {Plain} from '../../cluster/generator/codec.ts';
-import {drawPlan} from '../../cluster/generator/draw-plan.ts';
-import {featuresOf} from '../../cluster/generator/features.ts';
+import {fixedCall, reference} from '../../cluster/protocol/generator/arbitraries.ts';
+import {type CallOp, flatten} from '../../cluster/protocol/generator/call-sequence.ts';
+import type {Plain} from '../../cluster/protocol/generator/codec.ts';
+import {drawPlan} from '../../cluster/protocol/generator/draw-plan.ts';
+import {featuresOf} from '../../cluster/protocol/generator/features.ts';
 
 /** Which kind of cluster writes the data directories first. */
 export type Direction = 'real -> simulated' | 'simulated -> real';

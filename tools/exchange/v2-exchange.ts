@@ -2,8 +2,8 @@
 // keys and is killed; no write is in progress then. Guarantee: equal means that every member of both kinds serves what the first cluster served.
 import {valuesNamed} from '../../base/nested-fields.ts';
 import {Random} from '../../base/random.ts';
-import type {Plain} from '../../cluster/generator/codec.ts';
 import type {ClusterPort} from '../../cluster/port.ts';
+import type {Plain} from '../../cluster/protocol/generator/codec.ts';
 import {firstMismatch} from '../../commands/fidelity/compare/comparison-rules.ts';
 import {ClusterStopped, type ComparedCluster, startCompared} from '../../commands/fidelity/wire/compared-cluster.ts';
 import {memberNames, simulatedLike, withRealCluster} from '../../commands/fidelity/wire/fresh-clusters.ts';

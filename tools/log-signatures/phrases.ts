@@ -1,5 +1,5 @@
 // tools/log-signatures/phrases.ts: the parts of etcd's warnings and errors that are the same in every cluster.
-import {isAboutFlags} from '../../cluster/binary/last-words.ts';
+import {isAboutFlags} from '../../cluster/engines/binary/last-words.ts';
 import {isLongEnough} from '../../deployment/examination/logs/phrase-search.ts';
 
 export interface Complaint {

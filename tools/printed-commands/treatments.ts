@@ -258,7 +258,7 @@ export const OTHERS: Readonly<Record<string, Treatment>> = {
   'cli/compare/compare-command.ts: run --compare': {
     reason: 'it is printed only if a release differs from its own model, which the stage `fidelity` rules out',
   },
-  'cluster/binary/binary-cache.ts: run --binary': {reason: 'it downloads a release'},
+  'cluster/engines/binary/binary-cache.ts: run --binary': {reason: 'it downloads a release'},
   'commands/upgrade/half-way.ts: upgrade --to --steps': OF_HALF_WAY,
   'deployment/examination/states/of-releases.ts: upgrade --to --steps': OF_HALF_WAY,
   'deployment/examination/states/of-releases.ts: upgrade --to --steps --to --steps': OF_HALF_WAY,

@@ -2,9 +2,9 @@
 import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {setTimeout as sleep} from 'node:timers/promises';
-import {startWatchdog} from '../../cluster/binary/watchdog.ts';
-import {reservePorts} from '../../cluster/real/free-ports.ts';
-import {temporaryRoot} from '../../cluster/real/temporary-root.ts';
+import {startWatchdog} from '../../cluster/engines/binary/watchdog.ts';
+import {reservePorts} from '../../cluster/engines/real/free-ports.ts';
+import {temporaryRoot} from '../../cluster/engines/real/temporary-root.ts';
 import {ask, binaryOptions, type PrintedAnswer, questionOf} from './ask.ts';
 import {buildPast, MANY, memberAt, write} from './build-past.ts';
 import {allServe, type Belongings, belongingsAt, examine, listsAreRight} from './clients.ts';

@@ -5,7 +5,7 @@ import {join} from 'node:path';
 import {afterAll, beforeAll, describe} from 'vitest';
 import {buildGo} from '../../base/testing/go-build.ts';
 import {findCurrentBinaries, findGo, findRealBinaries} from '../../base/testing/outside.ts';
-import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
 import {onBuilds} from '../../history/engine.ts';
 import {testWay, WAYS_WITHOUT_GO} from './testing/cells.ts';
 import {goProgram} from './testing/go-program.ts';

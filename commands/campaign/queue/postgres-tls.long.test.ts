@@ -5,7 +5,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, afterEach, beforeAll, describe, expect, test, vi} from 'vitest';
 import {findPostgres} from '../../../base/testing/outside.ts';
-import {makeCertificate} from '../../../cluster/real/certificate.ts';
+import {makeCertificate} from '../../../cluster/engines/real/certificate.ts';
 import {parseAddress} from './postgres-address.ts';
 import {Database} from './postgres-database.ts';
 import {Fleet} from './testing/fleet.ts';

@@ -6,7 +6,7 @@ import {join} from 'node:path';
 import pg from 'pg';
 import {afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi} from 'vitest';
 import {findPgBouncer, findPostgres} from '../../../base/testing/outside.ts';
-import {reservePorts} from '../../../cluster/real/free-ports.ts';
+import {reservePorts} from '../../../cluster/engines/real/free-ports.ts';
 import {codeName} from '../../../explain/repeat/code-commit.ts';
 import type {Block, Queue, RunResult} from '../../../runs/queue.ts';
 import type {CampaignSpec} from '../../../runs/spec.ts';

@@ -1,6 +1,6 @@
 // commands/fidelity/boundaries/probe.ts: the smallest steps that show a change of etcd, and what one release answers to them, simulated or real.
 
-import {reasonIn} from '../../../cluster/binary/last-words.ts';
+import {reasonIn} from '../../../cluster/engines/binary/last-words.ts';
 import type {ClusterOptions} from '../../../library/api/case.ts';
 import {MemberExited} from '../../../library/run/errors.ts';
 import {EtcdError} from '../../../library/run/etcd-error.ts';

@@ -1,9 +1,16 @@
 // commands/fidelity/compare/answers.ts: compares the two responses to one unary call, and records differences of any kind.
 
-import {bindAnswer, fieldsOf, nameAdded, noteHeader, resolve, textOf} from '../../../cluster/generator/bindings.ts';
-import type {SingleOp} from '../../../cluster/generator/call-sequence.ts';
-import {rowOf} from '../../../cluster/generator/call-sequence.ts';
-import type {Plain, Rpc} from '../../../cluster/generator/codec.ts';
+import {
+  bindAnswer,
+  fieldsOf,
+  nameAdded,
+  noteHeader,
+  resolve,
+  textOf,
+} from '../../../cluster/protocol/generator/bindings.ts';
+import type {SingleOp} from '../../../cluster/protocol/generator/call-sequence.ts';
+import {rowOf} from '../../../cluster/protocol/generator/call-sequence.ts';
+import type {Plain, Rpc} from '../../../cluster/protocol/generator/codec.ts';
 import type {Reply} from '../wire/compared-cluster.ts';
 import {firstMismatch, normalise, renameText} from './comparison-rules.ts';
 import type {Difference} from './difference.ts';

@@ -2,8 +2,8 @@
 
 import {expect, test} from 'vitest';
 import {stringify} from 'yaml';
-import type {Op} from '../../../cluster/generator/call-sequence.ts';
-import {loadCodec} from '../../../cluster/generator/codec.ts';
+import type {Op} from '../../../cluster/protocol/generator/call-sequence.ts';
+import {loadCodec} from '../../../cluster/protocol/generator/codec.ts';
 import {loadData} from '../../../library/file/load-case.ts';
 import {runCase} from '../../../library/run/simulate.ts';
 import {compare, world} from '../testing/compared-worlds.ts';

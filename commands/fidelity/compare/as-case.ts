@@ -1,9 +1,9 @@
 // commands/fidelity/compare/as-case.ts: a sequence of `etcdsim compare` as a case file, for a bug report and for `etcdsim run FILE --real-time … --compare`.
 // Not expressed: streams, calls that stay open, and plain HTTP requests, for which case files have no step.
 import {InputError} from '../../../base/input-error.ts';
-import {fieldsOf, textOf} from '../../../cluster/generator/bindings.ts';
-import type {RestartOp, SingleOp} from '../../../cluster/generator/call-sequence.ts';
-import type {Codec, Plain} from '../../../cluster/generator/codec.ts';
+import {fieldsOf, textOf} from '../../../cluster/protocol/generator/bindings.ts';
+import type {RestartOp, SingleOp} from '../../../cluster/protocol/generator/call-sequence.ts';
+import type {Codec, Plain} from '../../../cluster/protocol/generator/codec.ts';
 import {callStep} from '../../../explain/shrink/as-case.ts';
 import type {Step} from '../../../library/api/case.ts';
 import type {CaseFile} from '../../../library/file/case-file.ts';

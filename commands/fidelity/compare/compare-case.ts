@@ -3,9 +3,9 @@
 // Calls that were open at the same time reach the members in another order in each world. From the first of them on, only the outcome of
 // writes is compared: success or the error.
 
-import type {Bindings, Fields} from '../../../cluster/generator/bindings.ts';
-import {emptyBindings, fieldsOf, nameId, textOf} from '../../../cluster/generator/bindings.ts';
-import {type Codec, loadCodec, type Plain, type Rpc} from '../../../cluster/generator/codec.ts';
+import type {Bindings, Fields} from '../../../cluster/protocol/generator/bindings.ts';
+import {emptyBindings, fieldsOf, nameId, textOf} from '../../../cluster/protocol/generator/bindings.ts';
+import {type Codec, loadCodec, type Plain, type Rpc} from '../../../cluster/protocol/generator/codec.ts';
 import type {Case, ClusterOptions} from '../../../library/api/case.ts';
 import type {LoggedCall} from '../../../library/run/call-log.ts';
 import {isWrite} from '../../../library/run/call-log.ts';

@@ -1,6 +1,6 @@
 import {describe, expect, test} from 'vitest';
-import {type Bindings, emptyBindings} from '../../../cluster/generator/bindings.ts';
-import type {Plain} from '../../../cluster/generator/codec.ts';
+import {type Bindings, emptyBindings} from '../../../cluster/protocol/generator/bindings.ts';
+import type {Plain} from '../../../cluster/protocol/generator/codec.ts';
 import {describeSnapshot, firstMismatch, normalise, normaliseBody, UNEQUAL} from './comparison-rules.ts';
 
 interface Given {

@@ -2,8 +2,8 @@
 // else is compared field by field. `normalise` makes responses of two clusters comparable.
 // Guarantee: a rule changes the fields that it names and nothing else, and an absent field stays absent.
 import {createHash} from 'node:crypto';
-import {type Bindings, type Fields, fieldsOf, textOf} from '../../../cluster/generator/bindings.ts';
-import type {Plain} from '../../../cluster/generator/codec.ts';
+import {type Bindings, type Fields, fieldsOf, textOf} from '../../../cluster/protocol/generator/bindings.ts';
+import type {Plain} from '../../../cluster/protocol/generator/codec.ts';
 
 /** Represents a number of milliseconds with a tolerance for rounding to seconds. */
 const ABOUT = 'aboutMs';

@@ -1,6 +1,6 @@
 // commands/fidelity/compare/difference.ts: one difference between two clusters, and how it is described.
-import type {SingleOp} from '../../../cluster/generator/call-sequence.ts';
-import type {Plain} from '../../../cluster/generator/codec.ts';
+import type {SingleOp} from '../../../cluster/protocol/generator/call-sequence.ts';
+import type {Plain} from '../../../cluster/protocol/generator/codec.ts';
 
 export interface Difference {
   /** Position of the operation in the plan without groups, counting from 0. */

@@ -1,5 +1,5 @@
 // commands/fidelity/compare/prelude.ts: brings both clusters to the same initial state: cluster version set, m0 leads, ids known.
-import {rootAgain} from '../../../cluster/generator/auth.ts';
+import {rootAgain} from '../../../cluster/protocol/generator/auth.ts';
 import {
   bindAnswer,
   type Fields,
@@ -8,8 +8,8 @@ import {
   NEEDS_TOKEN,
   nameId,
   textOf,
-} from '../../../cluster/generator/bindings.ts';
-import type {Plain} from '../../../cluster/generator/codec.ts';
+} from '../../../cluster/protocol/generator/bindings.ts';
+import type {Plain} from '../../../cluster/protocol/generator/codec.ts';
 import {ClusterStopped, type ComparedCluster} from '../wire/compared-cluster.ts';
 import {bothSides, type Run, type Side} from './run.ts';
 

@@ -2,9 +2,9 @@
 // time. If one cluster has delivered less, the comparison waits up to two seconds for the missing part; after that it
 // is a difference.
 import {assert} from '../../../base/assert.ts';
-import {fieldsOf, textOf} from '../../../cluster/generator/bindings.ts';
-import type {SingleOp} from '../../../cluster/generator/call-sequence.ts';
-import type {Plain} from '../../../cluster/generator/codec.ts';
+import {fieldsOf, textOf} from '../../../cluster/protocol/generator/bindings.ts';
+import type {SingleOp} from '../../../cluster/protocol/generator/call-sequence.ts';
+import type {Plain} from '../../../cluster/protocol/generator/codec.ts';
 import type {Reply} from '../wire/compared-cluster.ts';
 import {addDifference, compareReplies, decodeReply, normalReply} from './answers.ts';
 import {firstMismatch, normalise} from './comparison-rules.ts';

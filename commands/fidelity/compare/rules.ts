@@ -1,6 +1,6 @@
 // commands/fidelity/compare/rules.ts: all rules of the comparison as plain data: what is not compared directly, what is waited for,
 // and what is never sent, each with its reason. Text and JSON of the command are generated from this object.
-import {EXCLUSIONS, type LeftOut} from '../../../cluster/generator/exclusions.ts';
+import {EXCLUSIONS, type LeftOut} from '../../../cluster/protocol/generator/exclusions.ts';
 import {UNEQUAL, UNEQUAL_VALUES} from './comparison-rules.ts';
 import {LOOKED_FOR, WAITS} from './settle-waits.ts';
 import {V2_UNEQUAL} from './v2.ts';

@@ -1,9 +1,9 @@
 // Two simulated clusters replace the real one: equal ones must agree, and an injected wrong response must be found at
 // its operation.
 import {describe, expect, test} from 'vitest';
-import {type CallSequence, countOps, type Op} from '../../../cluster/generator/call-sequence.ts';
-import {drawPlan} from '../../../cluster/generator/draw-plan.ts';
-import {featuresOf} from '../../../cluster/generator/features.ts';
+import {type CallSequence, countOps, type Op} from '../../../cluster/protocol/generator/call-sequence.ts';
+import {drawPlan} from '../../../cluster/protocol/generator/draw-plan.ts';
+import {featuresOf} from '../../../cluster/protocol/generator/features.ts';
 import {compare, world} from '../testing/compared-worlds.ts';
 import type {ComparedCluster, Reply} from '../wire/compared-cluster.ts';
 import {ClusterStopped} from '../wire/compared-cluster.ts';

@@ -2,11 +2,11 @@
 // every operation the deliveries of streams and open calls are compared too (reconcile.ts). A cluster whose time costs
 // nothing (the simulated one) runs first, and shows how much to wait for from the other.
 
-import {reasonIn} from '../../../cluster/binary/last-words.ts';
-import {rootAgain} from '../../../cluster/generator/auth.ts';
-import {fieldsOf, metadataOfOp, NEEDS_TOKEN, resolve} from '../../../cluster/generator/bindings.ts';
-import {type CallSequence, flatten, rowOf, type SingleOp} from '../../../cluster/generator/call-sequence.ts';
-import type {Plain, Rpc} from '../../../cluster/generator/codec.ts';
+import {reasonIn} from '../../../cluster/engines/binary/last-words.ts';
+import {rootAgain} from '../../../cluster/protocol/generator/auth.ts';
+import {fieldsOf, metadataOfOp, NEEDS_TOKEN, resolve} from '../../../cluster/protocol/generator/bindings.ts';
+import {type CallSequence, flatten, rowOf, type SingleOp} from '../../../cluster/protocol/generator/call-sequence.ts';
+import type {Plain, Rpc} from '../../../cluster/protocol/generator/codec.ts';
 import {ClusterStopped, type Reply} from '../wire/compared-cluster.ts';
 import type {PendingCall} from '../wire/wire-calls.ts';
 import {addDifference, compareReplies, compareSides} from './answers.ts';

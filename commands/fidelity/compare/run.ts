@@ -1,11 +1,11 @@
 // commands/fidelity/compare/run.ts: the state of one comparison: both clusters, the facts about each, open streams and calls, and
 // the findings.
 
-import {type Bindings, emptyBindings, type Shared} from '../../../cluster/generator/bindings.ts';
-import type {SingleOp, V2Op} from '../../../cluster/generator/call-sequence.ts';
-import type {Codec, Rpc} from '../../../cluster/generator/codec.ts';
-import {DEFAULTS, type Setting} from '../../../cluster/generator/settings.ts';
-import type {HttpExchange} from '../../../cluster/wire/http-exchange.ts';
+import {type Bindings, emptyBindings, type Shared} from '../../../cluster/protocol/generator/bindings.ts';
+import type {SingleOp, V2Op} from '../../../cluster/protocol/generator/call-sequence.ts';
+import type {Codec, Rpc} from '../../../cluster/protocol/generator/codec.ts';
+import {DEFAULTS, type Setting} from '../../../cluster/protocol/generator/settings.ts';
+import type {HttpExchange} from '../../../cluster/protocol/wire/http-exchange.ts';
 import type {ComparedCluster} from '../wire/compared-cluster.ts';
 import type {PendingCall, WireStream} from '../wire/wire-calls.ts';
 import type {MadeOp} from './as-case.ts';

@@ -3,9 +3,9 @@
 // race inside etcd, so a comparison waits until it has ended. Each wait is listed here with its reason.
 
 import {valuesNamed} from '../../../base/nested-fields.ts';
-import {fieldsOf} from '../../../cluster/generator/bindings.ts';
-import type {SingleOp} from '../../../cluster/generator/call-sequence.ts';
-import {referencesIn, repetitionsIn} from '../../../cluster/requests/request-contents.ts';
+import {referencesIn, repetitionsIn} from '../../../cluster/clients/requests/request-contents.ts';
+import {fieldsOf} from '../../../cluster/protocol/generator/bindings.ts';
+import type {SingleOp} from '../../../cluster/protocol/generator/call-sequence.ts';
 import {bothSides, type Mark, type Run} from './run.ts';
 
 interface Wait {

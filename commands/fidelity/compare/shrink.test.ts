@@ -1,8 +1,8 @@
 import {expect, test} from 'vitest';
-import type {Fields} from '../../../cluster/generator/bindings.ts';
-import {flatten, type Op} from '../../../cluster/generator/call-sequence.ts';
-import {type DrawnOp, drawPlan} from '../../../cluster/generator/draw-plan.ts';
-import {featuresOf} from '../../../cluster/generator/features.ts';
+import type {Fields} from '../../../cluster/protocol/generator/bindings.ts';
+import {flatten, type Op} from '../../../cluster/protocol/generator/call-sequence.ts';
+import {type DrawnOp, drawPlan} from '../../../cluster/protocol/generator/draw-plan.ts';
+import {featuresOf} from '../../../cluster/protocol/generator/features.ts';
 import {shrinkPlan} from './shrink.ts';
 
 const drawn = (name: string): DrawnOp => ({

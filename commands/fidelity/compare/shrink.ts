@@ -5,10 +5,10 @@
 // possible one.
 
 import {partsByHalves, withoutPart} from '../../../base/halves.ts';
-import {fieldsOf} from '../../../cluster/generator/bindings.ts';
-import {flatten, type Op, type SingleOp} from '../../../cluster/generator/call-sequence.ts';
-import type {Plain} from '../../../cluster/generator/codec.ts';
-import type {DrawnOp} from '../../../cluster/generator/draw-plan.ts';
+import {fieldsOf} from '../../../cluster/protocol/generator/bindings.ts';
+import {flatten, type Op, type SingleOp} from '../../../cluster/protocol/generator/call-sequence.ts';
+import type {Plain} from '../../../cluster/protocol/generator/codec.ts';
+import type {DrawnOp} from '../../../cluster/protocol/generator/draw-plan.ts';
 import {READS, serviceOf, touches} from '../../../explain/shrink/likely-requests.ts';
 import {operationsIn, simplerMessages} from '../../../explain/shrink/simpler-message.ts';
 

@@ -3,8 +3,8 @@
 // (created, every single event, progress, cancelled). The number of events in one response is ignored. The place where
 // a response too large for one message was split (fragments) is compared: the last event before the split contains it.
 
-import {type Fields, fieldsOf, textOf} from '../../../cluster/generator/bindings.ts';
-import type {Codec, Plain, Rpc} from '../../../cluster/generator/codec.ts';
+import {type Fields, fieldsOf, textOf} from '../../../cluster/protocol/generator/bindings.ts';
+import type {Codec, Plain, Rpc} from '../../../cluster/protocol/generator/codec.ts';
 import type {StreamMessage} from '../wire/wire-calls.ts';
 
 /** One sequence of one stream; `raw` is the decoded response with values that the server chose. */

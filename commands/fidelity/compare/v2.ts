@@ -1,10 +1,17 @@
 // commands/fidelity/compare/v2.ts: requests of the v2 API in both clusters: whole responses with their headers, and watches, whose responses stay
 // open. What may differ: see V2_UNEQUAL.
 
-import {type Bindings, type Fields, fieldsOf, nameId, resolve, textOf} from '../../../cluster/generator/bindings.ts';
-import type {SingleOp, V2Op} from '../../../cluster/generator/call-sequence.ts';
-import type {Plain} from '../../../cluster/generator/codec.ts';
-import type {HttpExchange} from '../../../cluster/wire/http-exchange.ts';
+import {
+  type Bindings,
+  type Fields,
+  fieldsOf,
+  nameId,
+  resolve,
+  textOf,
+} from '../../../cluster/protocol/generator/bindings.ts';
+import type {SingleOp, V2Op} from '../../../cluster/protocol/generator/call-sequence.ts';
+import type {Plain} from '../../../cluster/protocol/generator/codec.ts';
+import type {HttpExchange} from '../../../cluster/protocol/wire/http-exchange.ts';
 import {addDifference, compareSides} from './answers.ts';
 import {firstMismatch, rename} from './comparison-rules.ts';
 import {bothSides, type Run, type Short, type Side} from './run.ts';

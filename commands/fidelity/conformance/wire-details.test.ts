@@ -1,7 +1,7 @@
 // Requests that only clients outside the simulation send: on the peer port, to gRPC's health service, and in unusual forms. Answers: real 3.5.33 to 3.7.1.
 import {expect, test} from 'vitest';
-import {Gate} from '../../../cluster/outside/gate.ts';
-import {SimulatedCluster} from '../../../cluster/simulated/simulated-cluster.ts';
+import {Gate} from '../../../cluster/clients/outside/gate.ts';
+import {SimulatedCluster} from '../../../cluster/engines/simulated/simulated-cluster.ts';
 import {watchRequest, watchResponse} from '../../../server-core/etcdserverpb/watch-messages.ts';
 
 const RANGE = '/etcdserverpb.KV/Range';

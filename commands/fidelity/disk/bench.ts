@@ -2,9 +2,9 @@
 import {must} from '../../../base/assert.ts';
 import type {Env} from '../../../base/env/env.ts';
 import type {Fiber} from '../../../base/env/fiber.ts';
-import {clientAddress} from '../../../cluster/etcdctl/commands.ts';
-import type {LoggedLine} from '../../../cluster/model/simulated-options.ts';
-import {SimulatedCluster} from '../../../cluster/simulated/simulated-cluster.ts';
+import type {LoggedLine} from '../../../cluster/engines/model/simulated-options.ts';
+import {SimulatedCluster} from '../../../cluster/engines/simulated/simulated-cluster.ts';
+import {clientAddress} from '../../../cluster/protocol/etcdctl/commands.ts';
 import {exitReason} from '../../../deployment/files/damaged-dir.ts';
 import {Client} from '../../../server-core/client/client.ts';
 import {defragmentRequest} from '../../../server-core/etcdserverpb/maintenance-messages.ts';

@@ -1,8 +1,8 @@
 // commands/fidelity/disk/cells.ts: what a member does when its disk fails in one way, for one part of its files, in one phase. Each cell is a small run of its
 // own. The member is alone in its cluster, because others would give it back what it lost; only a received snapshot needs them.
 import {must} from '../../../base/assert.ts';
-import type {DiskCall, SectorDamage} from '../../../cluster/faults/file-roles.ts';
-import {operationOf, ruleOf} from '../../../cluster/faults/file-roles.ts';
+import type {DiskCall, SectorDamage} from '../../../cluster/control/faults/file-roles.ts';
+import {operationOf, ruleOf} from '../../../cluster/control/faults/file-roles.ts';
 import type {SimDisk} from '../../../sim/disk.ts';
 import type {DiskFaultRule, DiskPlace} from '../../../sim/disk-faults.ts';
 import {SECTOR_SIZE} from '../../../sim/disk-page.ts';

@@ -1,5 +1,5 @@
 // commands/fidelity/disk/places.ts: the parts of a data directory that a disk can damage one by one, and where they are.
-import {roleOf} from '../../../cluster/faults/file-roles.ts';
+import {roleOf} from '../../../cluster/control/faults/file-roles.ts';
 import {PAGE_FREELIST, PAGE_SIZE_DEFAULT, readPageHeader} from '../../../server-core/backend/bolt/format.ts';
 import type {DiskPlace} from '../../../sim/disk-faults.ts';
 import {SECTOR_SIZE} from '../../../sim/disk-page.ts';

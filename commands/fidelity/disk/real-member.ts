@@ -1,5 +1,5 @@
 // commands/fidelity/disk/real-member.ts: starts a real member on the files that a failure of a simulated disk has left.
-import {RealCluster} from '../../../cluster/real/real-cluster.ts';
+import {RealCluster} from '../../../cluster/engines/real/real-cluster.ts';
 import type {DataFiles, Difference, Written} from './bench.ts';
 import {readBack} from './bench.ts';
 import type {CellResult} from './cells.ts';

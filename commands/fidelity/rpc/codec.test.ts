@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest';
-import {bytesText, loadCodec} from '../../../cluster/generator/codec.ts';
+import {bytesText, loadCodec} from '../../../cluster/protocol/generator/codec.ts';
 
 const codec = loadCodec();
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');

@@ -1,8 +1,8 @@
 // commands/fidelity/testing/compared-worlds.ts: comparisons of two simulated clusters, for tests: the same machinery as with a real one.
 
-import type {CallSequence} from '../../../cluster/generator/call-sequence.ts';
-import {loadCodec} from '../../../cluster/generator/codec.ts';
-import {DEFAULTS, type Setting} from '../../../cluster/generator/settings.ts';
+import type {CallSequence} from '../../../cluster/protocol/generator/call-sequence.ts';
+import {loadCodec} from '../../../cluster/protocol/generator/codec.ts';
+import {DEFAULTS, type Setting} from '../../../cluster/protocol/generator/settings.ts';
 import {KEY_FILES} from '../../../cluster/setup/token-key.ts';
 import {prelude} from '../compare/prelude.ts';
 import {type Run, startRun} from '../compare/run.ts';

@@ -4,9 +4,9 @@
 import {must} from '../../../base/assert.ts';
 import type {Waitable} from '../../../base/env/fiber.ts';
 import {InputError} from '../../../base/input-error.ts';
+import {isPortTaken} from '../../../cluster/engines/real/free-ports.ts';
 import type {ClusterPort, MemberUrls, StartSpec} from '../../../cluster/port.ts';
-import {isPortTaken} from '../../../cluster/real/free-ports.ts';
-import type {HttpExchange} from '../../../cluster/wire/http-exchange.ts';
+import type {HttpExchange} from '../../../cluster/protocol/wire/http-exchange.ts';
 import type {HttpRequest} from '../../../server-core/v2api/http.ts';
 import type {HttpReply, Metadata, PendingCall, WireAnswer, WireStream} from './wire-calls.ts';
 import {WireCalls} from './wire-calls.ts';

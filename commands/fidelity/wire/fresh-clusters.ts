@@ -1,11 +1,11 @@
 // commands/fidelity/wire/fresh-clusters.ts: new clusters for comparisons: real processes, and simulated members that have the addresses of real ones.
 
-import type {EtcdBinary} from '../../../cluster/binary/etcd-binary.ts';
-import type {SimulatedOptions} from '../../../cluster/model/simulated-options.ts';
+import type {EtcdBinary} from '../../../cluster/engines/binary/etcd-binary.ts';
+import type {SimulatedOptions} from '../../../cluster/engines/model/simulated-options.ts';
+import {RealCluster} from '../../../cluster/engines/real/real-cluster.ts';
+import {SimulatedCluster} from '../../../cluster/engines/simulated/simulated-cluster.ts';
 import type {ClusterPort} from '../../../cluster/port.ts';
-import {RealCluster} from '../../../cluster/real/real-cluster.ts';
 import {KEY_FILES} from '../../../cluster/setup/token-key.ts';
-import {SimulatedCluster} from '../../../cluster/simulated/simulated-cluster.ts';
 import {onBuilds} from '../../../history/engine.ts';
 import type {Build} from '../../../history/overrides.ts';
 import {PortTaken} from './compared-cluster.ts';

@@ -2,7 +2,7 @@
 
 import {expect, test} from 'vitest';
 import {InputError} from '../../../base/input-error.ts';
-import {isClientFaultKind} from '../../../cluster/faults/fault-settings.ts';
+import {isClientFaultKind} from '../../../cluster/control/faults/fault-settings.ts';
 import {FAULT_KINDS, faultOf, kindOf} from '../../../library/run/faults.ts';
 import {runCase} from '../../../library/run/simulate.ts';
 import {planOf} from '../../../scenarios/run-scenario.ts';

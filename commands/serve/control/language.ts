@@ -3,9 +3,9 @@
 import {InputError} from '../../../base/input-error.ts';
 import {similarNames} from '../../../base/nearest.ts';
 import {printable} from '../../../base/printable.ts';
+import {LINK_FAULTS} from '../../../cluster/control/faults/fault-scope.ts';
+import {isClientFaultKind} from '../../../cluster/control/faults/fault-settings.ts';
 import {PROGRAM_MOMENTS} from '../../../cluster/evidence/program-activity.ts';
-import {LINK_FAULTS} from '../../../cluster/faults/fault-scope.ts';
-import {isClientFaultKind} from '../../../cluster/faults/fault-settings.ts';
 import type {FaultKind} from '../../../library/api/faults.ts';
 import {FAULT_KINDS} from '../../../library/run/faults.ts';
 import {checkName} from '../../../library/run/names.ts';

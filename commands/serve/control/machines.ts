@@ -3,8 +3,8 @@
 import {InputError} from '../../../base/input-error.ts';
 import {printable} from '../../../base/printable.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
-import {isClientFaultKind} from '../../../cluster/faults/fault-settings.ts';
-import {isFailedJoin} from '../../../cluster/members/process-failure.ts';
+import {isClientFaultKind} from '../../../cluster/control/faults/fault-settings.ts';
+import {isFailedJoin} from '../../../cluster/control/members/process-failure.ts';
 import type {MemberChange} from '../../../cluster/operator/cluster-changes.ts';
 import type {Hands} from '../../../cluster/operator/procedures.ts';
 import type {StartOptions} from '../../../library/api/member.ts';

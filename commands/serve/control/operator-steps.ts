@@ -9,8 +9,8 @@ import {
   type OperatingStep,
   type StepHands,
 } from '../../../cluster/operator/execute-step.ts';
-import type {CurrentStep, Step, StepKind} from '../../../cluster/steps/steps.ts';
-import {nameInStep} from '../../../cluster/steps/steps.ts';
+import type {CurrentStep, Step, StepKind} from '../../../cluster/setup/steps/steps.ts';
+import {nameInStep} from '../../../cluster/setup/steps/steps.ts';
 import {describeStep} from '../../../history/operator-step.ts';
 import {awaited, carryOut} from '../../../library/run/hands.ts';
 import type {Member} from '../../../library/run/member.ts';

@@ -3,7 +3,7 @@
 import {spawnSync} from 'node:child_process';
 import {readdirSync, readFileSync} from 'node:fs';
 import type {Socket} from 'node:net';
-import {canFindOwners, socketOwners} from '../../../cluster/real/socket-owners.ts';
+import {canFindOwners, socketOwners} from '../../../cluster/engines/real/socket-owners.ts';
 
 /** Each look takes milliseconds. Beyond this, as with a new connection for each request, connections stay separate clients. */
 const LOOKS_PER_SECOND_MAX = 30;

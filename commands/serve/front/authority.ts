@@ -1,9 +1,9 @@
 // commands/serve/front/authority.ts: replaces an :authority that Node's HTTP/2 rejects and etcd accepts, in the bytes of a connection. clientv3 3.4 sends a
 // whole URL there in maintenance calls, and 3.5.0 sends `#initially=[…]` (etcd #13192). Node has no option for that. RFC 9113, RFC 7541.
 
-import {ProtocolError} from '../../../cluster/wire/byte-queue.ts';
-import {decodeHuffman} from '../../../cluster/wire/header-block.ts';
-import {FLAG, FRAME, FRAME_SIZE_MAX, HEAD_SIZE, PREFACE} from '../../../cluster/wire/http2-frames.ts';
+import {ProtocolError} from '../../../cluster/protocol/wire/byte-queue.ts';
+import {decodeHuffman} from '../../../cluster/protocol/wire/header-block.ts';
+import {FLAG, FRAME, FRAME_SIZE_MAX, HEAD_SIZE, PREFACE} from '../../../cluster/protocol/wire/http2-frames.ts';
 
 /** In HPACK's static table. */
 const AUTHORITY = 1;

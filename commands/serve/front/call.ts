@@ -1,6 +1,6 @@
 // commands/serve/front/call.ts: what gRPC calls and HTTP requests of a real client have in common: their connection, and credit for what the client has taken.
 
-import {type OutsideInput, STREAM_WINDOW_BYTES} from '../../../cluster/outside/inputs.ts';
+import {type OutsideInput, STREAM_WINDOW_BYTES} from '../../../cluster/clients/outside/inputs.ts';
 import type {ClientPayload} from '../../../server-core/api/payloads.ts';
 import type {HttpRequest, HttpResponse} from '../../../server-core/v2api/http.ts';
 

@@ -10,7 +10,7 @@ import {afterAll, beforeAll, describe, expect, onTestFinished, test, vi} from 'v
 import {InputError} from '../../../base/input-error.ts';
 import {Random} from '../../../base/random.ts';
 import {WireWriter} from '../../../base/wire.ts';
-import {OUTSIDE_HOST} from '../../../cluster/outside/gate.ts';
+import {OUTSIDE_HOST} from '../../../cluster/clients/outside/gate.ts';
 import {RPCS} from '../../../server-core/etcdserverpb/rpc.ts';
 import {Front} from './front.ts';
 import {callOf, encoded, endOf, frameOf, fronted, messagesIn, sessionTo, streamOf} from './testing/fronted.ts';

@@ -3,7 +3,7 @@
 
 import type {Socket} from 'node:net';
 import {InputError} from '../../../base/input-error.ts';
-import type {ListenerState, OutsideInput, OutsideOutput} from '../../../cluster/outside/inputs.ts';
+import type {ListenerState, OutsideInput, OutsideOutput} from '../../../cluster/clients/outside/inputs.ts';
 import type {ListenerName} from '../../../server-core/server/listeners.ts';
 import {limitsOfFlags} from './http2-limits.ts';
 import {Line, type LineOwner, type LinePlace} from './line.ts';

@@ -1,7 +1,7 @@
 // commands/serve/front/grpc-call.ts: one gRPC call or stream of a real client on its stream of HTTP/2. grpc-go: Server.handleStream, recvAndDecompress.
 import type {IncomingHttpHeaders, OutgoingHttpHeaders, ServerHttp2Stream} from 'node:http2';
 import {gunzipSync, gzipSync} from 'node:zlib';
-import {originalOf} from '../../../cluster/wire/wire-bytes.ts';
+import {originalOf} from '../../../cluster/protocol/wire/wire-bytes.ts';
 import type {MessageLimit} from '../../../server-core/api/message-limit.ts';
 import type {CallMetadata, ClientPayload} from '../../../server-core/api/payloads.ts';
 import {isMethod, type Method, RPCS} from '../../../server-core/etcdserverpb/rpc.ts';

@@ -3,7 +3,7 @@
 import {createServer} from 'node:http';
 import http2 from 'node:http2';
 import type {Socket} from 'node:net';
-import type {LineEnd, LineFlow, OutsideInput} from '../../../cluster/outside/inputs.ts';
+import type {LineEnd, LineFlow, OutsideInput} from '../../../cluster/clients/outside/inputs.ts';
 import type {MessageLimit} from '../../../server-core/api/message-limit.ts';
 import type {ClientPayload} from '../../../server-core/api/payloads.ts';
 import {gatewayCallOf} from '../../../server-core/gateway/exchange.ts';

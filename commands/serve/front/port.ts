@@ -4,7 +4,7 @@ import {once} from 'node:events';
 import {lstatSync, rmSync} from 'node:fs';
 import {type AddressInfo, connect, createServer, type ListenOptions, type Server, type Socket} from 'node:net';
 import {InputError} from '../../../base/input-error.ts';
-import type {ListenerState} from '../../../cluster/outside/inputs.ts';
+import type {ListenerState} from '../../../cluster/clients/outside/inputs.ts';
 import type {ListenerName} from '../../../server-core/server/listeners.ts';
 import type {Http2Limits} from './http2-limits.ts';
 import type {Line, LinePlace} from './line.ts';

@@ -8,7 +8,7 @@ import {connect, createSecureContext, createServer, type TLSSocket, type TlsOpti
 import forge from 'node-forge';
 import {type ByteString, fromUtf8Text} from '../../../base/byte-string.ts';
 import {InputError} from '../../../base/input-error.ts';
-import {makeCertificate} from '../../../cluster/real/certificate.ts';
+import {makeCertificate} from '../../../cluster/engines/real/certificate.ts';
 import {CONNECTION_ERROR} from '../../../server-core/rpctypes/grpc-errors.ts';
 import type {TlsSettings} from './tls.ts';
 

@@ -6,7 +6,7 @@ import {join} from 'node:path';
 import {json} from 'node:stream/consumers';
 import forge from 'node-forge';
 import {afterAll, expect, onTestFinished, test} from 'vitest';
-import {writeCertificate} from '../../../cluster/real/certificate.ts';
+import {writeCertificate} from '../../../cluster/engines/real/certificate.ts';
 import {callOf, fronted, sessionTo} from './testing/fronted.ts';
 import {tlsOfFlags} from './tls.ts';
 

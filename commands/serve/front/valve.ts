@@ -3,7 +3,7 @@
 // its kernel does, so the history has the time at which they were sent.
 import type {Socket} from 'node:net';
 import {Duplex} from 'node:stream';
-import type {LineFlow} from '../../../cluster/outside/inputs.ts';
+import type {LineFlow} from '../../../cluster/clients/outside/inputs.ts';
 
 /** Above this, the writer waits. Node's HTTP/2 then stops reading. */
 const UNSENT_BYTES_MAX = 64 * 1024;

@@ -1,6 +1,6 @@
 // commands/serve/session/border.ts: what members receive from the real world. Inputs get real URLs here, and lose what only ports and the user's keys need.
 
-import type {MemberData} from '../../../cluster/model/simulated-options.ts';
+import type {MemberData} from '../../../cluster/engines/model/simulated-options.ts';
 import type {MemberAddresses, StartSpec} from '../../../cluster/port.ts';
 import {readEnvironment} from '../../../cluster/setup/environment.ts';
 import {configOfFlags} from '../../../cluster/setup/start-flags.ts';

@@ -4,7 +4,7 @@ import {must} from '../../../base/assert.ts';
 import {bytesOf, type FileData} from '../../../base/env/file-image.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {LIMITS, limitText} from '../../../base/limits.ts';
-import type {MemberData} from '../../../cluster/model/simulated-options.ts';
+import type {MemberData} from '../../../cluster/engines/model/simulated-options.ts';
 import type {Cluster} from '../../../library/run/cluster.ts';
 import {toBase64} from '../../../library/run/text.ts';
 import type {ServeOptions} from '../api.ts';

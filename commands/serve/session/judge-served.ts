@@ -8,7 +8,7 @@ import {writeText} from '../../../base/host/files.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {LIMITS, limitText} from '../../../base/limits.ts';
 import {RECORD_FILE} from '../../../base/run-files.ts';
-import {Exits} from '../../../cluster/members/exits.ts';
+import {Exits} from '../../../cluster/control/members/exits.ts';
 import {exactSeconds} from '../../../deployment/files/member-disk.ts';
 import {codeName, withCommit} from '../../../explain/repeat/code-commit.ts';
 import {repeatingOverrides} from '../../../history/engine.ts';

@@ -1,7 +1,7 @@
 // commands/serve/session/long-run.ts: keeps the memory for the verdict of a served run from growing with the run. It decides
 // when a part of the history is judged and forgotten, and collects the excerpt that the record then has.
 import type {RunEvidence} from '../../../checkers/run-evidence.ts';
-import {JudgedParts} from '../../../cluster/end/judged-parts.ts';
+import {JudgedParts} from '../../../cluster/control/end/judged-parts.ts';
 import type {ClusterPort} from '../../../cluster/port.ts';
 import {Excerpt} from '../../../history/excerpt.ts';
 import type {Finding} from '../../../history/findings/finding.ts';

@@ -3,7 +3,7 @@ import {isIP} from 'node:net';
 import {resolve} from 'node:path';
 import {InputError, OptionError} from '../../../base/input-error.ts';
 
-import {type ReservedPorts, reservePorts} from '../../../cluster/real/free-ports.ts';
+import {type ReservedPorts, reservePorts} from '../../../cluster/engines/real/free-ports.ts';
 import {LISTENER_FLAGS, type ListenerName} from '../../../server-core/server/listeners.ts';
 import type {ListenOptions} from '../api.ts';
 import type {Front, Listening} from '../front/front.ts';

@@ -1,7 +1,7 @@
 // commands/serve/session/moment.ts: one moment of a recorded run on real ports. Each member has a stand-in in a world of its own, which answers for it.
 import {must} from '../../../base/assert.ts';
-import {Gate} from '../../../cluster/outside/gate.ts';
-import {SimulatedCluster} from '../../../cluster/simulated/simulated-cluster.ts';
+import {Gate} from '../../../cluster/clients/outside/gate.ts';
+import {SimulatedCluster} from '../../../cluster/engines/simulated/simulated-cluster.ts';
 import {ClientPort} from '../../../server-core/api/client-port.ts';
 import {messageLimitOf} from '../../../server-core/api/message-limit.ts';
 import {LISTENER_PORTS} from '../../../server-core/server/listeners.ts';

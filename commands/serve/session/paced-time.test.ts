@@ -1,7 +1,7 @@
 // Paced time on a clock that the test moves.
 import {setTimeout as pause} from 'node:timers/promises';
 import {expect, onTestFinished, test, vi} from 'vitest';
-import {SimulatedCluster} from '../../../cluster/simulated/simulated-cluster.ts';
+import {SimulatedCluster} from '../../../cluster/engines/simulated/simulated-cluster.ts';
 import {Cluster} from '../../../library/run/cluster.ts';
 import {PacedTime} from './paced-time.ts';
 

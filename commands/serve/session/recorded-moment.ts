@@ -3,8 +3,8 @@
 import {readText} from '../../../base/host/files.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
-import type {SimulatedOptions} from '../../../cluster/model/simulated-options.ts';
-import {SimulatedCluster} from '../../../cluster/simulated/simulated-cluster.ts';
+import type {SimulatedOptions} from '../../../cluster/engines/model/simulated-options.ts';
+import {SimulatedCluster} from '../../../cluster/engines/simulated/simulated-cluster.ts';
 import {exactSeconds} from '../../../deployment/files/member-disk.ts';
 import {codeName, isOfThisCode} from '../../../explain/repeat/code-commit.ts';
 import {repeatRecord} from '../../../explain/repeat/repeat-record.ts';

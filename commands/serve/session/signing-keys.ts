@@ -7,7 +7,7 @@ import {resolve} from 'node:path';
 import {explained} from '../../../base/host/file-failure.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {Random} from '../../../base/random.ts';
-import type {OutsideInput, OutsideOutput} from '../../../cluster/outside/inputs.ts';
+import type {OutsideInput, OutsideOutput} from '../../../cluster/clients/outside/inputs.ts';
 import {KEY_FILES, OWN_KEY, withOwnKeys} from '../../../cluster/setup/token-key.ts';
 import {isSignMethod, type JwtKeys, keysOf, type SignMethod} from '../../../server-core/auth/jwt-keys.ts';
 import {signJwt, verifyJwt} from '../../../server-core/auth/jwt-signing.ts';

@@ -6,7 +6,7 @@ import {createRequire} from 'node:module';
 import {basename, join} from 'node:path';
 import {fingerprintOf} from '../../../base/host/fingerprint.ts';
 import {writeWhole} from '../../../base/host/write-file.ts';
-import {cacheFolder} from '../../../cluster/binary/binary-cache.ts';
+import {cacheFolder} from '../../../cluster/engines/binary/binary-cache.ts';
 import type {Remember} from '../remember.ts';
 
 const BUNDLE_NAME = 'etcdsim.cjs';

@@ -2,8 +2,8 @@
 // that has the user's TLS.
 import {assert} from '../../../base/assert.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
-import type {ToolCommand} from '../../../cluster/binary/tool-commands.ts';
-import {SimulatedCluster} from '../../../cluster/simulated/simulated-cluster.ts';
+import type {ToolCommand} from '../../../cluster/engines/binary/tool-commands.ts';
+import {SimulatedCluster} from '../../../cluster/engines/simulated/simulated-cluster.ts';
 import {goDebugOf} from '../../../deployment/on-binaries/member-settings.ts';
 import type {TlsFiles} from '../../../deployment/on-binaries/tls-files.ts';
 import {TLS_PORT, tlsErrorIn, type UserDeployment} from '../../../deployment/on-binaries/user-deployment.ts';

@@ -17,7 +17,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {findCurrentBinaries, findRealBinaries} from '../../../base/testing/outside.ts';
-import {reservePorts} from '../../../cluster/real/free-ports.ts';
+import {reservePorts} from '../../../cluster/engines/real/free-ports.ts';
 import {flagsOfConfigs} from '../../../deployment/config/on-route.ts';
 import {configsOf} from '../../../deployment/config/read-config.ts';
 import {word} from '../../../deployment/plan/lines.ts';

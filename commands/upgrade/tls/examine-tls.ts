@@ -2,7 +2,7 @@
 // shown, and adds to an answer what is wrong with them. No private key is read.
 import type {X509Certificate} from 'node:crypto';
 import {groupBy} from '../../../base/group-by.ts';
-import {hostOf} from '../../../cluster/real/endpoint.ts';
+import {hostOf} from '../../../cluster/engines/real/endpoint.ts';
 import type {MemberConfig} from '../../../deployment/config/member-config.ts';
 import type {RestartProblem} from '../../../deployment/config/restart-problems.ts';
 import {countingSettings, isOn} from '../../../deployment/config/rules.ts';

@@ -3,7 +3,7 @@
 import {mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
-import {startEtcd} from '../../../cluster/real/start-etcd.ts';
+import {startEtcd} from '../../../cluster/engines/real/start-etcd.ts';
 import type {Given} from './rule-table.ts';
 
 const PLACE = Object.entries({

@@ -1,8 +1,8 @@
 // deployment/examination/live/endpoint-error.ts: why an endpoint could not be read, with the solution.
 import {InputError} from '../../../base/input-error.ts';
 import {printable} from '../../../base/printable.ts';
-import type {Endpoint} from '../../../cluster/real/endpoint.ts';
-import {CallRejected, EndpointFailed} from '../../../cluster/real/endpoint.ts';
+import type {Endpoint} from '../../../cluster/engines/real/endpoint.ts';
+import {CallRejected, EndpointFailed} from '../../../cluster/engines/real/endpoint.ts';
 
 const AS_ROOT = 'use --user root with ETCDCTL_PASSWORD';
 const CLIENT_CERTIFICATE = 'give --cert and --key of a certificate that its --trusted-ca-file has signed';

@@ -1,6 +1,12 @@
 // deployment/examination/live/look.ts: one look at all members that answer: their status, the hash of their keys, and their leases, users and roles.
 import {formatId} from '../../../base/ids.ts';
-import {CallRejected, call, type Endpoint, EndpointFailed, requestText} from '../../../cluster/real/endpoint.ts';
+import {
+  CallRejected,
+  call,
+  type Endpoint,
+  EndpointFailed,
+  requestText,
+} from '../../../cluster/engines/real/endpoint.ts';
 import type {HashKvResponse, StatusResponse} from '../../../server-core/etcdserverpb/maintenance-messages.ts';
 import type {Method} from '../../../server-core/etcdserverpb/rpc.ts';
 import type {ClusterFacts} from '../../data/cluster-facts.ts';

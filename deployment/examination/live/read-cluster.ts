@@ -7,7 +7,7 @@ import {setTimeout as sleep} from 'node:timers/promises';
 import {fromUtf8Text, toBytes} from '../../../base/byte-string.ts';
 import {formatId} from '../../../base/ids.ts';
 import {InputError} from '../../../base/input-error.ts';
-import type {Endpoint} from '../../../cluster/real/endpoint.ts';
+import type {Endpoint} from '../../../cluster/engines/real/endpoint.ts';
 import {
   CallRejected,
   call,
@@ -15,7 +15,7 @@ import {
   certificateAt,
   EndpointFailed,
   requestJson,
-} from '../../../cluster/real/endpoint.ts';
+} from '../../../cluster/engines/real/endpoint.ts';
 import type {MembersResponse} from '../../../server-core/etcdserverpb/cluster-messages.ts';
 import type {
   AlarmResponse,

@@ -1,7 +1,7 @@
 // deployment/examination/stored/replays.ts: brings each database of one history to later entries of its log, with the model.
 // Members that are only behind then have the same data as the others.
 import {InvariantError, must} from '../../../base/assert.ts';
-import {type ModelState, withModel} from '../../../cluster/specification/model-state.ts';
+import {type ModelState, withModel} from '../../../cluster/evidence/specification/model-state.ts';
 import {BackendError} from '../../../server-core/backend/backend-error.ts';
 import type {Entry} from '../../../server-core/raftpb/types.ts';
 import {UnsimulatedData} from '../../files/unsimulated-data.ts';

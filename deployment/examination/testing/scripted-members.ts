@@ -4,7 +4,7 @@ import {createServer} from 'node:http2';
 import {type AddressInfo, createServer as createListener, type Socket} from 'node:net';
 import {onTestFinished} from 'vitest';
 import {toMemberId} from '../../../base/ids.ts';
-import type {Endpoint} from '../../../cluster/real/endpoint.ts';
+import type {Endpoint} from '../../../cluster/engines/real/endpoint.ts';
 import {type Method, RPCS} from '../../../server-core/etcdserverpb/rpc.ts';
 import {ERR_AUTH_NOT_ENABLED} from '../../../server-core/rpctypes/errors.ts';
 import {type LiveCluster, readCluster} from '../live/read-cluster.ts';

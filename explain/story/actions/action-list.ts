@@ -3,7 +3,7 @@
 
 import {groupBy} from '../../../base/group-by.ts';
 import {printable} from '../../../base/printable.ts';
-import type {Transcript} from '../../../cluster/members/transcript.ts';
+import type {Transcript} from '../../../cluster/control/members/transcript.ts';
 import {isCasePlan} from '../../../library/journal/record.ts';
 import {counted, listed} from '../../../reports/format.ts';
 import type {TimedAction} from '../../../reports/story/story.ts';

@@ -1,10 +1,10 @@
 // explain/story/actions/cluster-actions.ts: the cluster of a run, and what is done to it: faults, steps and holds.
 
 import {DEFAULTS} from '../../../base/defaults.ts';
+import {isClientFaultKind} from '../../../cluster/control/faults/fault-settings.ts';
+import {namesMoments} from '../../../cluster/control/faults/function-fault.ts';
+import type {Transcript} from '../../../cluster/control/members/transcript.ts';
 import {AWAITED_STATES} from '../../../cluster/evidence/awaited-states.ts';
-import {isClientFaultKind} from '../../../cluster/faults/fault-settings.ts';
-import {namesMoments} from '../../../cluster/faults/function-fault.ts';
-import type {Transcript} from '../../../cluster/members/transcript.ts';
 import {virtualEngineOf} from '../../../history/engine.ts';
 import {notesAbout} from '../../../history/notes.ts';
 import {describeStep, type OperatorStepKind} from '../../../history/operator-step.ts';

@@ -1,7 +1,7 @@
 // explain/story/actions/last-repetition.ts: a plan that repeats its end makes the same actions again and again. The list
 // has them only for the repetition that fails.
 
-import {apiCallsOf} from '../../../cluster/requests/request-schema.ts';
+import {apiCallsOf} from '../../../cluster/clients/requests/request-schema.ts';
 import {counted} from '../../../reports/format.ts';
 import type {Plan} from '../../../scenarios/plan/plan.ts';
 import {isRepeated, repetitionAt, repetitionCountOf} from '../../../scenarios/plan/repetitions.ts';

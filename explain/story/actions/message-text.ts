@@ -1,8 +1,8 @@
 // explain/story/actions/message-text.ts: requests and responses with the fields of etcd's .proto files. An id that the
 // cluster has chosen differs in the reader's run, so it stands in angle brackets, as the story names it.
 
-import {type Fields, fieldsOf, textOf} from '../../../cluster/generator/bindings.ts';
-import {type Plain, sharedCodec} from '../../../cluster/generator/codec.ts';
+import {type Fields, fieldsOf, textOf} from '../../../cluster/protocol/generator/bindings.ts';
+import {type Plain, sharedCodec} from '../../../cluster/protocol/generator/codec.ts';
 import {escapedBytes, splitFiller} from '../../script/messages.ts';
 import {shortId} from '../causality/phrases.ts';
 import type {Seen} from '../seen.ts';

@@ -1,8 +1,8 @@
 // The requests with which etcdsim only looks at the cluster are listed if a member has crashed at one.
 
 import {expect, test} from 'vitest';
+import {Transcript} from '../../../cluster/control/members/transcript.ts';
 import {StepRecording} from '../../../cluster/evidence/step-recording.ts';
-import {Transcript} from '../../../cluster/members/transcript.ts';
 import {finding} from '../../../history/findings/finding.ts';
 import {statusRequest} from '../../../server-core/etcdserverpb/maintenance-messages.ts';
 import {requestActions} from './request-actions.ts';

@@ -1,9 +1,9 @@
 // explain/story/actions/request-actions.ts: what the clients of a run have sent, and what came back.
 
-import {type Fields, textOf} from '../../../cluster/generator/bindings.ts';
-import {sharedCodec} from '../../../cluster/generator/codec.ts';
-import type {TranscribedCall, TranscribedPage, Transcript} from '../../../cluster/members/transcript.ts';
-import {AUDIT_SYNC_KEY} from '../../../cluster/steps/audit-settings.ts';
+import type {TranscribedCall, TranscribedPage, Transcript} from '../../../cluster/control/members/transcript.ts';
+import {type Fields, textOf} from '../../../cluster/protocol/generator/bindings.ts';
+import {sharedCodec} from '../../../cluster/protocol/generator/codec.ts';
+import {AUDIT_SYNC_KEY} from '../../../cluster/setup/steps/audit-settings.ts';
 import {isExit} from '../../../history/findings/same-failure.ts';
 import {isServedPlan} from '../../../library/journal/record.ts';
 import {counted} from '../../../reports/format.ts';

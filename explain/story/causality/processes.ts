@@ -1,8 +1,8 @@
 // explain/story/causality/processes.ts: what happened to the processes and files of members: faults, restarts and what they rebuilt, snapshots, exits.
 
+import {isClientFaultKind} from '../../../cluster/control/faults/fault-settings.ts';
 import type {MemberChange} from '../../../cluster/evidence/change-recording.ts';
 import type {HeldState} from '../../../cluster/evidence/step-recording.ts';
-import {isClientFaultKind} from '../../../cluster/faults/fault-settings.ts';
 import {isExit} from '../../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
 import {listed} from '../../../reports/format.ts';

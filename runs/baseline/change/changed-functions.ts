@@ -1,6 +1,6 @@
 // runs/baseline/change/changed-functions.ts: what a build of etcd has changed, compared with the build before the change.
 
-import {driverPathOf, locateBuild, supervisedOutput} from '../../../cluster/binary/build-file.ts';
+import {driverPathOf, locateBuild, supervisedOutput} from '../../../cluster/engines/binary/build-file.ts';
 import type {Build} from '../../../history/overrides.ts';
 import {type ChangedFunctions, changedFunctions} from '../../../sim/linux/executable/go-diff.ts';
 import {type GoFunction, type GoTable, tableOf} from '../../../sim/linux/executable/go-table.ts';

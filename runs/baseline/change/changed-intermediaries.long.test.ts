@@ -1,6 +1,6 @@
 import {describe, expect, test} from 'vitest';
-import {findBuildWithDriver} from '../../../cluster/binary/driver/testing/with-driver.ts';
-import {functionsOf} from '../../../cluster/binary/etcd-functions.ts';
+import {findBuildWithDriver} from '../../../cluster/engines/binary/driver/testing/with-driver.ts';
+import {functionsOf} from '../../../cluster/engines/binary/etcd-functions.ts';
 import {changeOf, compareBuilds} from './changed-functions.ts';
 
 const build = await findBuildWithDriver('3.7.5');

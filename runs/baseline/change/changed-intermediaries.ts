@@ -1,7 +1,7 @@
 // runs/baseline/change/changed-intermediaries.ts: the clients and proxies in which a change lies, so that the search goes
 // through them.
-import {driverPathOf, locateBuild} from '../../../cluster/binary/build-file.ts';
-import {intermediaryWith} from '../../../cluster/binary/outside-members.ts';
+import {driverPathOf, locateBuild} from '../../../cluster/engines/binary/build-file.ts';
+import {intermediaryWith} from '../../../cluster/engines/binary/outside-members.ts';
 import type {Build} from '../../../history/overrides.ts';
 import type {IntermediaryChoice} from '../../../history/through.ts';
 import {tableOf} from '../../../sim/linux/executable/go-table.ts';

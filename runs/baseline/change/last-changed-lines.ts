@@ -1,7 +1,7 @@
 // runs/baseline/change/last-changed-lines.ts: the changed lines that members executed last before a moment of a run.
 
-import {driverPathOf, locateBuild, sha256Of} from '../../../cluster/binary/build-file.ts';
-import {measurableFunctions, withObservers} from '../../../cluster/binary/etcd-functions.ts';
+import {driverPathOf, locateBuild, sha256Of} from '../../../cluster/engines/binary/build-file.ts';
+import {measurableFunctions, withObservers} from '../../../cluster/engines/binary/etcd-functions.ts';
 import type {Build} from '../../../history/overrides.ts';
 import {type GoTable, tableOf} from '../../../sim/linux/executable/go-table.ts';
 import {CodeTrace, type Period} from '../../../sim/linux/traps/code-trace.ts';

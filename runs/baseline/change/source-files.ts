@@ -3,7 +3,7 @@
 // which can have a version: server/embed/etcd.go is go.etcd.io/etcd/server/v3@v3.7.5/embed/etcd.go. So a path must be
 // the end of a recorded one, and what remains before it, the root, must be the same for all files of the diff.
 
-import {isOwnName} from '../../../cluster/binary/etcd-functions.ts';
+import {isOwnName} from '../../../cluster/engines/binary/etcd-functions.ts';
 import {type GoLines, spellingsOf} from '../../../sim/linux/executable/go-lines.ts';
 import type {FileSide} from './source-diff.ts';
 

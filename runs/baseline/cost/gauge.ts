@@ -2,8 +2,8 @@
 
 import type {Env} from '../../../base/env/env.ts';
 import {type Fiber, sleepUs} from '../../../base/env/fiber.ts';
-import type {Meters, Reading} from '../../../cluster/experiments/meters.ts';
-import {SETTLE_US} from '../../../cluster/experiments/trial.ts';
+import type {Meters, Reading} from '../../../cluster/probes/experiments/meters.ts';
+import {SETTLE_US} from '../../../cluster/probes/experiments/trial.ts';
 import {
   amountOf,
   type Collected,

@@ -1,5 +1,5 @@
 // runs/baseline/cost/measure.ts: the costs of a group of actions on one build: at each size, on three members, and repeated.
-import type {Reading} from '../../../cluster/experiments/meters.ts';
+import type {Reading} from '../../../cluster/probes/experiments/meters.ts';
 import type {Action} from '../experiments/actions/action.ts';
 import {type Draft, isEvent, LEADER, needsOwnCluster, type Site, subjectsOf, THREE} from '../experiments/draft.ts';
 import type {Lab} from '../experiments/lab.ts';

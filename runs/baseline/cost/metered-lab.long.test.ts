@@ -2,7 +2,7 @@
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
 import {findCurrentBinaries, findRealBinaries} from '../../../base/testing/outside.ts';
-import {findBuilds} from '../../../cluster/binary/find-builds.ts';
+import {findBuilds} from '../../../cluster/engines/binary/find-builds.ts';
 import {call} from '../../../scenarios/search/space/calls.ts';
 import {requests, SETTLE} from '../../../scenarios/search/space/moves.ts';
 import {ONE} from '../experiments/draft.ts';

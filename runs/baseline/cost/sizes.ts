@@ -1,7 +1,7 @@
 // runs/baseline/cost/sizes.ts: the requests that make a cluster large in all that the cost of an action can depend on.
 // Everything grows at once, because a change can make an action depend on something new.
-import type {Move} from '../../../cluster/experiments/experiment-schema.ts';
-import {reference} from '../../../cluster/generator/arbitraries.ts';
+import type {Move} from '../../../cluster/probes/experiments/experiment-schema.ts';
+import {reference} from '../../../cluster/protocol/generator/arbitraries.ts';
 import {call, watch} from '../../../scenarios/search/space/calls.ts';
 import {requests, SETTLE} from '../../../scenarios/search/space/moves.ts';
 import {LEASES, txnOf} from '../experiments/actions/histories.ts';

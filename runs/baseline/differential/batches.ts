@@ -2,9 +2,9 @@
 // Guarantee: their number and order depend only on the binaries and the change, so threads, shards and workers can divide them.
 
 import {dirname, join} from 'node:path';
-import {gatewayRoutesOf} from '../../../cluster/binary/api-schema.ts';
-import {locateBuild, locateDriver, sha256Of, supervisedOutput} from '../../../cluster/binary/build-file.ts';
-import {isOutsideMembers} from '../../../cluster/binary/outside-members.ts';
+import {gatewayRoutesOf} from '../../../cluster/engines/binary/api-schema.ts';
+import {locateBuild, locateDriver, sha256Of, supervisedOutput} from '../../../cluster/engines/binary/build-file.ts';
+import {isOutsideMembers} from '../../../cluster/engines/binary/outside-members.ts';
 import {minorBefore} from '../../../scenarios/search/space/procedures.ts';
 import {flagsInHelp} from '../../../scenarios/search/space/settings.ts';
 import {changedFunctions} from '../../../sim/linux/executable/go-diff.ts';

@@ -1,8 +1,8 @@
 // From differences to causes. A pair of builds is a function that says what each shows for a script and a seed.
 
 import {expect, test} from 'vitest';
-import {observe} from '../../../cluster/experiments/observations.ts';
-import {crashResult} from '../../../cluster/experiments/outcome.ts';
+import {observe} from '../../../cluster/probes/experiments/observations.ts';
+import {crashResult} from '../../../cluster/probes/experiments/outcome.ts';
 import {sharedTexts} from '../../../reports/baseline/differential-words.ts';
 import {ONE, THREE} from '../experiments/draft.ts';
 import {CauseFinder} from './causes.ts';

@@ -2,7 +2,7 @@
 // Guarantee: each cause has shown in a script of its own, with the same values on each build, with SEED_COUNT new seeds,
 // and with the last of them in a new cluster.
 import {groupBy} from '../../../base/group-by.ts';
-import type {Source} from '../../../cluster/experiments/observations.ts';
+import type {Source} from '../../../cluster/probes/experiments/observations.ts';
 import {rpcOf} from '../../../reports/baseline/differential-summary.ts';
 import {ONE} from '../experiments/draft.ts';
 import {causeOf, type Difference, identityOf, isNewCrash} from './differences.ts';

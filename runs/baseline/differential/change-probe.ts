@@ -1,7 +1,7 @@
 // runs/baseline/differential/change-probe.ts: notes which changed lines and functions each move executes, in any process of the build.
 // A breakpoint costs only when it is hit, and at most once for each move, so this is cheap enough for thousands of them.
-import {locateBuild, sha256Of} from '../../../cluster/binary/build-file.ts';
-import {measurableFunctions, withObserversNow} from '../../../cluster/binary/etcd-functions.ts';
+import {locateBuild, sha256Of} from '../../../cluster/engines/binary/build-file.ts';
+import {measurableFunctions, withObserversNow} from '../../../cluster/engines/binary/etcd-functions.ts';
 import type {Build} from '../../../history/overrides.ts';
 import {blocksOf} from '../../../sim/linux/executable/go-blocks.ts';
 import {type GoTable, tableOf} from '../../../sim/linux/executable/go-table.ts';

@@ -1,11 +1,11 @@
 // runs/baseline/differential/differences.ts: in what two runs of one script differ.
 
 import {must} from '../../../base/assert.ts';
-import {allMovesOf, disturbs, type Move, type MoveOf} from '../../../cluster/experiments/experiment-schema.ts';
-import {AFTER_SIGTERM} from '../../../cluster/experiments/moves.ts';
-import {type Observation, SOURCES, type Source} from '../../../cluster/experiments/observations.ts';
-import {crashIn} from '../../../cluster/experiments/outcome.ts';
-import {kindOfField} from '../../../cluster/specification/first-difference.ts';
+import {kindOfField} from '../../../cluster/evidence/specification/first-difference.ts';
+import {allMovesOf, disturbs, type Move, type MoveOf} from '../../../cluster/probes/experiments/experiment-schema.ts';
+import {AFTER_SIGTERM} from '../../../cluster/probes/experiments/moves.ts';
+import {type Observation, SOURCES, type Source} from '../../../cluster/probes/experiments/observations.ts';
+import {crashIn} from '../../../cluster/probes/experiments/outcome.ts';
 import {isCrashMessage} from '../../../history/findings/crash-site.ts';
 import {SETTLE} from '../../../scenarios/search/space/moves.ts';
 import type {Action} from '../experiments/actions/action.ts';

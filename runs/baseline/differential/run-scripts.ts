@@ -3,10 +3,10 @@
 
 import {must} from '../../../base/assert.ts';
 import {InputError} from '../../../base/input-error.ts';
-import type {FileCall} from '../../../cluster/experiments/file-calls.ts';
-import {Observations, type Observed, observe} from '../../../cluster/experiments/observations.ts';
-import type {ExperimentRun} from '../../../cluster/experiments/trial.ts';
-import {driverEventIn} from '../../../cluster/intermediary/driver-events.ts';
+import {driverEventIn} from '../../../cluster/clients/intermediary/driver-events.ts';
+import type {FileCall} from '../../../cluster/probes/experiments/file-calls.ts';
+import {Observations, type Observed, observe} from '../../../cluster/probes/experiments/observations.ts';
+import type {ExperimentRun} from '../../../cluster/probes/experiments/trial.ts';
 import {runUnchecked} from '../../../scenarios/plan/run-plan.ts';
 import {type Draft, isEvent} from '../experiments/draft.ts';
 import {inClusters, type Lab} from '../experiments/lab.ts';

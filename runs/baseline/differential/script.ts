@@ -1,5 +1,5 @@
 // runs/baseline/differential/script.ts: one experiment of the differential test, in parts that can be removed one by one.
-import {disturbs, type FailedCall, isUnseen, type Move} from '../../../cluster/experiments/experiment-schema.ts';
+import {disturbs, type FailedCall, isUnseen, type Move} from '../../../cluster/probes/experiments/experiment-schema.ts';
 import {HEAL, SETTLE} from '../../../scenarios/search/space/moves.ts';
 import type {Action} from '../experiments/actions/action.ts';
 import type {Draft} from '../experiments/draft.ts';

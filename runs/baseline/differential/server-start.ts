@@ -1,9 +1,10 @@
 // runs/baseline/differential/server-start.ts: starts an etcd of one member beside the cluster, with settings from its command line, its
 // environment or a file, and tries each of its listeners.
-import type {Move} from '../../../cluster/experiments/experiment-schema.ts';
-import {METRICS_PATH} from '../../../cluster/experiments/metrics.ts';
-import {CLIENT_PORT} from '../../../cluster/members/member-program.ts';
-import type {PlannedCall} from '../../../cluster/requests/request-schema.ts';
+
+import type {PlannedCall} from '../../../cluster/clients/requests/request-schema.ts';
+import {CLIENT_PORT} from '../../../cluster/control/members/member-program.ts';
+import type {Move} from '../../../cluster/probes/experiments/experiment-schema.ts';
+import {METRICS_PATH} from '../../../cluster/probes/experiments/metrics.ts';
 import {keyOfFlag, typeOfKey} from '../../../deployment/config/file-keys.ts';
 import {call} from '../../../scenarios/search/space/calls.ts';
 import {requests} from '../../../scenarios/search/space/moves.ts';

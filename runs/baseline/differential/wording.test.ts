@@ -1,6 +1,6 @@
 // The sentence about a changed response.
 import {expect, test} from 'vitest';
-import {HANGS} from '../../../cluster/experiments/outcome.ts';
+import {HANGS} from '../../../cluster/probes/experiments/outcome.ts';
 import {ONE} from '../experiments/draft.ts';
 import {changeOf} from './wording.ts';
 

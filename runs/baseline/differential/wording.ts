@@ -1,7 +1,7 @@
 // runs/baseline/differential/wording.ts: a cause as a change of behaviour, in the parts of a sentence.
 
 import {groupBy} from '../../../base/group-by.ts';
-import {crashIn, HANGS} from '../../../cluster/experiments/outcome.ts';
+import {crashIn, HANGS} from '../../../cluster/probes/experiments/outcome.ts';
 import {isCrashMessage} from '../../../history/findings/crash-site.ts';
 import type {BehaviourChange} from '../../../reports/baseline/differential-summary.ts';
 import {someOf} from '../../../reports/format.ts';

@@ -1,9 +1,9 @@
 // runs/baseline/experiments/comment.ts: a confirmed outcome as a comment of a review, and as what its record must not show.
 
-import type {Move, Unexpected} from '../../../cluster/experiments/experiment-schema.ts';
-import {crashIn, HANGS, isCrashText} from '../../../cluster/experiments/outcome.ts';
-import {RECOVERY} from '../../../cluster/experiments/trial.ts';
-import {firstDifference, kindOfField, type Mismatch} from '../../../cluster/specification/first-difference.ts';
+import {firstDifference, kindOfField, type Mismatch} from '../../../cluster/evidence/specification/first-difference.ts';
+import type {Move, Unexpected} from '../../../cluster/probes/experiments/experiment-schema.ts';
+import {crashIn, HANGS, isCrashText} from '../../../cluster/probes/experiments/outcome.ts';
+import {RECOVERY} from '../../../cluster/probes/experiments/trial.ts';
 import {masked} from '../../../history/findings/masked.ts';
 import {show} from '../../../history/findings/rules/audit.ts';
 import {signatureOf} from '../../../history/findings/same-failure.ts';

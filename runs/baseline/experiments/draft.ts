@@ -6,7 +6,7 @@ import {
   type FailedCall,
   type Hold,
   type Move,
-} from '../../../cluster/experiments/experiment-schema.ts';
+} from '../../../cluster/probes/experiments/experiment-schema.ts';
 import {pause, SETTLE} from '../../../scenarios/search/space/moves.ts';
 import {type Setting, timerUsOf} from '../../../scenarios/search/space/settings.ts';
 import {type Action, onAll, renamed, type Subject} from './actions/action.ts';

@@ -1,10 +1,10 @@
 // runs/baseline/experiments/exceptions.ts: the results that need not be those of any order of two actions, because etcd does not promise
 // it. They matter only without a baseline, and the checks still judge them.
 import {valuesNamed} from '../../../base/nested-fields.ts';
-import type {Move} from '../../../cluster/experiments/experiment-schema.ts';
-import type {Outcome} from '../../../cluster/experiments/outcome.ts';
-import {RECOVERY} from '../../../cluster/experiments/trial.ts';
-import type {PlannedCall} from '../../../cluster/requests/request-schema.ts';
+import type {PlannedCall} from '../../../cluster/clients/requests/request-schema.ts';
+import type {Move} from '../../../cluster/probes/experiments/experiment-schema.ts';
+import type {Outcome} from '../../../cluster/probes/experiments/outcome.ts';
+import {RECOVERY} from '../../../cluster/probes/experiments/trial.ts';
 import type {Draft} from './draft.ts';
 import {PROBLEM} from './novelty.ts';
 

@@ -1,7 +1,7 @@
 // What the judge makes of an odd outcome. Both builds are functions from a draft and a seed to a result.
 
 import {expect, test} from 'vitest';
-import {crashResult} from '../../../cluster/experiments/outcome.ts';
+import {crashResult} from '../../../cluster/probes/experiments/outcome.ts';
 import {allRequests} from './actions/catalog.ts';
 import {restartOf} from './actions/events.ts';
 import {unexpectedOf} from './comment.ts';

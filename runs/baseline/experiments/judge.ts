@@ -2,8 +2,8 @@
 // Line-Up (Burckhardt and others, PLDI 2010): what the same actions give in some order. With a baseline, what it gives with any
 // hold is allowed too. Guarantee: a finding has repeated alone in new clusters, and the baseline has never shown it.
 
-import {disturbs} from '../../../cluster/experiments/experiment-schema.ts';
-import {isCrashText, type Outcome} from '../../../cluster/experiments/outcome.ts';
+import {disturbs} from '../../../cluster/probes/experiments/experiment-schema.ts';
+import {isCrashText, type Outcome} from '../../../cluster/probes/experiments/outcome.ts';
 import {isCrashMessage} from '../../../history/findings/crash-site.ts';
 import type {Finding} from '../../../history/findings/finding.ts';
 import {isExit, signatureOf} from '../../../history/findings/same-failure.ts';

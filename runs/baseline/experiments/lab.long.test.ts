@@ -5,7 +5,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
 import {findCurrentBinaries} from '../../../base/testing/outside.ts';
-import {findBuilds} from '../../../cluster/binary/find-builds.ts';
+import {findBuilds} from '../../../cluster/engines/binary/find-builds.ts';
 import {withCodeAt} from '../../../sim/linux/testing/changed-program.ts';
 import {allRequests} from './actions/catalog.ts';
 import {ONE} from './draft.ts';

@@ -3,10 +3,10 @@
 import {must} from '../../../base/assert.ts';
 import {groupBy} from '../../../base/group-by.ts';
 import {InputError} from '../../../base/input-error.ts';
-import {EXPERIMENTS, type Experiment, type Move} from '../../../cluster/experiments/experiment-schema.ts';
-import type {ReachedLine} from '../../../cluster/experiments/line-traps.ts';
-import type {Outcome} from '../../../cluster/experiments/outcome.ts';
-import type {ExperimentRun} from '../../../cluster/experiments/trial.ts';
+import {EXPERIMENTS, type Experiment, type Move} from '../../../cluster/probes/experiments/experiment-schema.ts';
+import type {ReachedLine} from '../../../cluster/probes/experiments/line-traps.ts';
+import type {Outcome} from '../../../cluster/probes/experiments/outcome.ts';
+import type {ExperimentRun} from '../../../cluster/probes/experiments/trial.ts';
 import {onBuilds, type VirtualEngine} from '../../../history/engine.ts';
 import type {Finding} from '../../../history/findings/finding.ts';
 import type {RunRecord} from '../../../history/run-record.ts';

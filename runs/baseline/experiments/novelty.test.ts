@@ -1,6 +1,6 @@
 // The oracle of the experiments: which outcomes do others explain?
 import {expect, test} from 'vitest';
-import {INTERRUPTED} from '../../../cluster/experiments/outcome.ts';
+import {INTERRUPTED} from '../../../cluster/probes/experiments/outcome.ts';
 import {noveltiesOf, PROBLEM, showsAlike} from './novelty.ts';
 
 const OPEN = JSON.stringify(INTERRUPTED);

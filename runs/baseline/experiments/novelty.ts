@@ -1,7 +1,7 @@
 // runs/baseline/experiments/novelty.ts: what an outcome has that none of some others has: one result, or two that never come together.
 
-import {INTERRUPTED, type Outcome} from '../../../cluster/experiments/outcome.ts';
-import {RECOVERY} from '../../../cluster/experiments/trial.ts';
+import {INTERRUPTED, type Outcome} from '../../../cluster/probes/experiments/outcome.ts';
+import {RECOVERY} from '../../../cluster/probes/experiments/trial.ts';
 import type {Finding} from '../../../history/findings/finding.ts';
 import {signatureOf} from '../../../history/findings/same-failure.ts';
 

@@ -2,7 +2,7 @@
 // their records. Guarantee: the plan of each record passes on the baseline, apart from what that is known to have too.
 
 import {narrowed} from '../../../base/halves.ts';
-import type {Unexpected} from '../../../cluster/experiments/experiment-schema.ts';
+import type {Unexpected} from '../../../cluster/probes/experiments/experiment-schema.ts';
 import type {Finding} from '../../../history/findings/finding.ts';
 import {isDifference} from '../../../history/findings/independent.ts';
 import {signatureOf} from '../../../history/findings/same-failure.ts';

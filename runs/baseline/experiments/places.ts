@@ -1,8 +1,8 @@
 // runs/baseline/experiments/places.ts: the lines of a binary at which a goroutine is worth holding: those of a change and around it, or
 // without one, all operations on locks and channels.
-import {locateBuild} from '../../../cluster/binary/build-file.ts';
-import {functionSpecOf} from '../../../cluster/binary/etcd-functions.ts';
-import {isOutsideMembers} from '../../../cluster/binary/outside-members.ts';
+import {locateBuild} from '../../../cluster/engines/binary/build-file.ts';
+import {functionSpecOf} from '../../../cluster/engines/binary/etcd-functions.ts';
+import {isOutsideMembers} from '../../../cluster/engines/binary/outside-members.ts';
 import type {Build} from '../../../history/overrides.ts';
 import {type Effect, effectsIn} from '../../../sim/linux/executable/effects.ts';
 import {spellingsOf} from '../../../sim/linux/executable/go-lines.ts';

@@ -1,7 +1,7 @@
 // What a night tries after a change, without the old binary.
 import {expect, test} from 'vitest';
 import {findCurrentBinaries} from '../../../base/testing/outside.ts';
-import {findBuilds} from '../../../cluster/binary/find-builds.ts';
+import {findBuilds} from '../../../cluster/engines/binary/find-builds.ts';
 import {ONE} from './draft.ts';
 import {Planner} from './planner.ts';
 

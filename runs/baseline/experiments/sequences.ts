@@ -1,5 +1,5 @@
 // runs/baseline/experiments/sequences.ts: the experiments without a hold, in which a trigger meets a restart, a snapshot or a restore.
-import type {Move} from '../../../cluster/experiments/experiment-schema.ts';
+import type {Move} from '../../../cluster/probes/experiments/experiment-schema.ts';
 import {SETTLE} from '../../../scenarios/search/space/moves.ts';
 import {type Action, renamed} from './actions/action.ts';
 import {type BulkChange, bulkChanges} from './actions/bulk-changes.ts';

@@ -1,6 +1,6 @@
 // runs/baseline/experiments/trace.ts: finds out which moves reach which lines, by making them on the build with those lines traced.
 import {groupBy} from '../../../base/group-by.ts';
-import {HITS_MAX, type ReachedLine} from '../../../cluster/experiments/line-traps.ts';
+import {HITS_MAX, type ReachedLine} from '../../../cluster/probes/experiments/line-traps.ts';
 import {SETTLE} from '../../../scenarios/search/space/moves.ts';
 import type {Action} from './actions/action.ts';
 import type {Draft, Site} from './draft.ts';

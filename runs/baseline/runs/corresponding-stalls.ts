@@ -1,6 +1,6 @@
 // runs/baseline/runs/corresponding-stalls.ts: moves the stalls of a plan to the places that the baseline has for them.
 // Stalls that spared the baseline would make an old race look new.
-import {pickerOf, type StallsFault} from '../../../cluster/faults/stalls-fault.ts';
+import {pickerOf, type StallsFault} from '../../../cluster/control/faults/stalls-fault.ts';
 import {notesAbout} from '../../../history/notes.ts';
 import {innerStallsIn} from '../../../history/stalls.ts';
 import {isIntermediary} from '../../../history/through.ts';

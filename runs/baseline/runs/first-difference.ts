@@ -3,15 +3,15 @@
 // result counts as different only if the members were still in step when they were asked for it.
 
 import {isDeepStrictEqual} from 'node:util';
-import {withoutDefaults} from '../../../cluster/specification/compare-responses.ts';
+import {withoutDefaults} from '../../../cluster/evidence/specification/compare-responses.ts';
 import {
   firstDifference,
   kindOfField,
   type Mismatch,
   mismatch,
-} from '../../../cluster/specification/first-difference.ts';
-import type {Received, RunView} from '../../../cluster/specification/run-view.ts';
-import {differenceOfStored} from '../../../cluster/specification/stored-state.ts';
+} from '../../../cluster/evidence/specification/first-difference.ts';
+import type {Received, RunView} from '../../../cluster/evidence/specification/run-view.ts';
+import {differenceOfStored} from '../../../cluster/evidence/specification/stored-state.ts';
 import {show} from '../../../history/findings/rules/audit.ts';
 import {NR} from '../../../sim/linux/processors/processors.ts';
 

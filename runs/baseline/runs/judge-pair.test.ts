@@ -1,6 +1,6 @@
 // Made-up runs of two builds: where they part, what counts as their first difference, and what that says about a finding.
 import {expect, test} from 'vitest';
-import {RunView} from '../../../cluster/specification/run-view.ts';
+import {RunView} from '../../../cluster/evidence/specification/run-view.ts';
 import {NR} from '../../../sim/linux/processors/processors.ts';
 import {differenceOf, differencesOf, differenceText, partingOf} from './first-difference.ts';
 import {effectOf, verdictOfPair} from './judge-pair.ts';

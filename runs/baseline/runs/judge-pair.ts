@@ -2,7 +2,7 @@
 // Guarantee: a finding is called new only if the builds were in step until it, or until its own request was sent.
 
 import {must} from '../../../base/assert.ts';
-import type {RunView} from '../../../cluster/specification/run-view.ts';
+import type {RunView} from '../../../cluster/evidence/specification/run-view.ts';
 import {isRace, racingFunctionsOf} from '../../../history/findings/data-race.ts';
 import type {Finding} from '../../../history/findings/finding.ts';
 import {isIndependentViolation} from '../../../history/findings/independent.ts';

@@ -1,6 +1,6 @@
 // What the page with both builds gets from two views that are made up.
 import {expect, test} from 'vitest';
-import {RunView} from '../../../cluster/specification/run-view.ts';
+import {RunView} from '../../../cluster/evidence/specification/run-view.ts';
 import {baselinePageText, headline} from '../../../reports/baseline/baseline-page.ts';
 import {encodeKeyValue} from '../../../server-core/etcdserverpb/kv-codec.ts';
 import {revisionKey} from '../../../server-core/mvcc/revision.ts';

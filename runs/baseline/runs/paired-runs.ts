@@ -1,10 +1,10 @@
 // runs/baseline/runs/paired-runs.ts: makes the run of a record again, on its own build and on the baseline, with the same seed.
 import {InputError} from '../../../base/input-error.ts';
-import {driverPathOf, locateBuild} from '../../../cluster/binary/build-file.ts';
-import {withView} from '../../../cluster/binary/current-view.ts';
-import {functionSpecOf, functionsOf} from '../../../cluster/binary/etcd-functions.ts';
-import {matcherOf, namesMoments} from '../../../cluster/faults/function-fault.ts';
-import {RunView, type ViewOptions} from '../../../cluster/specification/run-view.ts';
+import {matcherOf, namesMoments} from '../../../cluster/control/faults/function-fault.ts';
+import {driverPathOf, locateBuild} from '../../../cluster/engines/binary/build-file.ts';
+import {withView} from '../../../cluster/engines/binary/current-view.ts';
+import {functionSpecOf, functionsOf} from '../../../cluster/engines/binary/etcd-functions.ts';
+import {RunView, type ViewOptions} from '../../../cluster/evidence/specification/run-view.ts';
 import {movedPlan} from '../../../explain/cause/other-release.ts';
 import {costOf, spend} from '../../../explain/repeat/budget.ts';
 import {withPinnedFunctions} from '../../../explain/shrink/pin-functions.ts';

@@ -1,8 +1,8 @@
 // runs/baseline/runs/shared-past.ts: the responses that both builds gave alike before a moment, and the few of them that
 // show how the situation came about.
 import {valuesNamed, withEachField} from '../../../base/nested-fields.ts';
-import {withoutDefaults} from '../../../cluster/specification/compare-responses.ts';
-import type {Received} from '../../../cluster/specification/run-view.ts';
+import {withoutDefaults} from '../../../cluster/evidence/specification/compare-responses.ts';
+import type {Received} from '../../../cluster/evidence/specification/run-view.ts';
 import {show} from '../../../history/findings/rules/audit.ts';
 import type {BaselinePage, SharedRequest, ShownDifference} from '../../../reports/baseline/baseline-page.ts';
 import {resultOf, sharedCount, type Views} from './first-difference.ts';

@@ -1,6 +1,6 @@
 // runs/baseline/runs/side-by-side.ts: the first difference of two views, field by field.
-import type {Received, RunView} from '../../../cluster/specification/run-view.ts';
-import type {StoredPart} from '../../../cluster/specification/stored-state.ts';
+import type {Received, RunView} from '../../../cluster/evidence/specification/run-view.ts';
+import type {StoredPart} from '../../../cluster/evidence/specification/stored-state.ts';
 import {show} from '../../../history/findings/rules/audit.ts';
 import type {FieldRow, ShownDifference} from '../../../reports/baseline/baseline-page.ts';
 import {exactSeconds} from '../../../reports/format.ts';

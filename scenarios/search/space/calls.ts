@@ -1,9 +1,9 @@
 // scenarios/search/space/calls.ts: requests that situations send for their effect: writes that move the log on, reads, and watches.
 import type {Random} from '../../../base/random.ts';
-import {reference} from '../../../cluster/generator/arbitraries.ts';
-import type {Fields} from '../../../cluster/generator/bindings.ts';
-import type {Plain} from '../../../cluster/generator/codec.ts';
-import type {CallOf, PlannedCall} from '../../../cluster/requests/request-schema.ts';
+import type {CallOf, PlannedCall} from '../../../cluster/clients/requests/request-schema.ts';
+import {reference} from '../../../cluster/protocol/generator/arbitraries.ts';
+import type {Fields} from '../../../cluster/protocol/generator/bindings.ts';
+import type {Plain} from '../../../cluster/protocol/generator/codec.ts';
 import {anyScale} from './odds.ts';
 
 /** Those of most random requests. */

@@ -1,7 +1,7 @@
 // scenarios/search/space/client-packages.ts: the table of the packages that wrap etcd's Go client. About half of the runs
 // through the driver use one of them, and get requests that fit it.
 import type {Random} from '../../../base/random.ts';
-import {apiCallsOf} from '../../../cluster/requests/request-schema.ts';
+import {apiCallsOf} from '../../../cluster/clients/requests/request-schema.ts';
 import type {Build} from '../../../history/overrides.ts';
 import {ISOLATIONS} from '../../../history/package-calls.ts';
 import {CLIENT_PACKAGES, type ClientPackage, type IntermediaryChoice} from '../../../history/through.ts';

@@ -3,8 +3,8 @@
 import {DEFAULTS} from '../../../base/defaults.ts';
 import type {Random} from '../../../base/random.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
+import type {WorkloadName} from '../../../cluster/clients/traffic/traffic-schema.ts';
 import {JWT_FLAG, JWT_FLAGS, JWT_PAIR_FLAGS} from '../../../cluster/setup/token-key.ts';
-import type {WorkloadName} from '../../../cluster/traffic/traffic-schema.ts';
 import {type Engine, offers} from '../../../history/engine.ts';
 import {switchesOf} from '../../../server-core/release/ledger/change.ts';
 import {TOKEN_CHANGES} from '../../../server-core/release/ledger/tokens.ts';

@@ -1,9 +1,9 @@
 // scenarios/search/space/crowds.ts: situations in which hundreds of watches, waiters, leases or streams come and go together.
 // etcd has queues and batches for each of them, and most of their sizes are constants, which a run cannot lower.
 import type {Random} from '../../../base/random.ts';
-import {reference} from '../../../cluster/generator/arbitraries.ts';
-import type {Plain} from '../../../cluster/generator/codec.ts';
-import type {PlannedCall} from '../../../cluster/requests/request-schema.ts';
+import type {PlannedCall} from '../../../cluster/clients/requests/request-schema.ts';
+import {reference} from '../../../cluster/protocol/generator/arbitraries.ts';
+import type {Plain} from '../../../cluster/protocol/generator/codec.ts';
 import {burst, call, edgeRevision, endWatches, renewal, revisionAt, sleep, WATCH, watch} from './calls.ts';
 import {anyScale, oneIn} from './odds.ts';
 import type {Episode, Scene} from './scene.ts';

@@ -1,7 +1,7 @@
 // scenarios/search/space/disturbances.ts: the situations of raft that need faults at certain times.
 import {SECOND_US} from '../../../base/time-units.ts';
+import type {Fault, Target} from '../../../cluster/control/faults/fault-schema.ts';
 import type {AwaitedState} from '../../../cluster/evidence/awaited-states.ts';
-import type {Fault, Target} from '../../../cluster/faults/fault-schema.ts';
 import {read, write} from './calls.ts';
 import {drawFault} from './faults.ts';
 import {anyScale, oneIn} from './odds.ts';

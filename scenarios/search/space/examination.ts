@@ -1,9 +1,9 @@
 // scenarios/search/space/examination.ts: writes into a complete plan what the examination of its processes tests.
 import type {Random} from '../../../base/random.ts';
-import {drawChoices, drawMeasuredGroup} from '../../../cluster/processes/choices.ts';
-import {isWrite} from '../../../cluster/requests/request-contents.ts';
-import {apiCallsOf, type RequestGroup} from '../../../cluster/requests/request-schema.ts';
-import {joiningNames} from '../../../cluster/steps/steps.ts';
+import {isWrite} from '../../../cluster/clients/requests/request-contents.ts';
+import {apiCallsOf, type RequestGroup} from '../../../cluster/clients/requests/request-schema.ts';
+import {drawChoices, drawMeasuredGroup} from '../../../cluster/probes/processes/choices.ts';
+import {joiningNames} from '../../../cluster/setup/steps/steps.ts';
 import {initialNames, type Plan} from '../../plan/plan-schema.ts';
 
 /** Marks at most one group. One that waits for a state may never be sent. */

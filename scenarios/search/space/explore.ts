@@ -1,9 +1,9 @@
 // scenarios/search/space/explore.ts: the one rule by which the search uses a situation. Requests or another situation come while it
 // lasts, a fault and a volley hit its recovery, and afterwards its member serves requests and may lead.
 
-import type {Fault} from '../../../cluster/faults/fault-schema.ts';
-import {repetitionsIn} from '../../../cluster/requests/request-contents.ts';
-import type {CallOf} from '../../../cluster/requests/request-schema.ts';
+import {repetitionsIn} from '../../../cluster/clients/requests/request-contents.ts';
+import type {CallOf} from '../../../cluster/clients/requests/request-schema.ts';
+import type {Fault} from '../../../cluster/control/faults/fault-schema.ts';
 import {FAILPOINT_NAMES} from '../../../server-core/release/failpoints.ts';
 import {put} from './calls.ts';
 import {atFailpoint, FAULTS, isDrawnKind} from './faults.ts';

@@ -4,9 +4,9 @@
 import {assert} from '../../../base/assert.ts';
 import type {Random} from '../../../base/random.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
-import type {Fault} from '../../../cluster/faults/fault-schema.ts';
-import {type ClientFaultKind, HELD_MESSAGES} from '../../../cluster/faults/fault-settings.ts';
-import {DATA_ROLES} from '../../../cluster/faults/file-roles.ts';
+import type {Fault} from '../../../cluster/control/faults/fault-schema.ts';
+import {type ClientFaultKind, HELD_MESSAGES} from '../../../cluster/control/faults/fault-settings.ts';
+import {DATA_ROLES} from '../../../cluster/control/faults/file-roles.ts';
 import {FAILPOINTS_WITH_ERROR, type FailpointName} from '../../../server-core/release/failpoints.ts';
 import {DISK_MOMENTS, LOG_MOMENT} from '../../../sim/function-traps.ts';
 import {anyScale, type Drawn, oneIn} from './odds.ts';

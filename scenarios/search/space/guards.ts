@@ -1,9 +1,9 @@
 // scenarios/search/space/guards.ts: requests on either side of a guard of etcd, which random fields hardly ever meet. None
 // does harm while the guard holds, and the model says which of them must be rejected.
 import type {Random} from '../../../base/random.ts';
-import type {Features} from '../../../cluster/generator/arbitraries.ts';
-import type {Fields} from '../../../cluster/generator/bindings.ts';
-import type {PlannedCall} from '../../../cluster/requests/request-schema.ts';
+import type {PlannedCall} from '../../../cluster/clients/requests/request-schema.ts';
+import type {Features} from '../../../cluster/protocol/generator/arbitraries.ts';
+import type {Fields} from '../../../cluster/protocol/generator/bindings.ts';
 import {call} from './calls.ts';
 import {oneIn} from './odds.ts';
 

@@ -2,12 +2,12 @@
 // requests, because an option that is in one request of twenty rarely meets a second one, or a fault.
 
 import type {Random} from '../../../base/random.ts';
-import {reference} from '../../../cluster/generator/arbitraries.ts';
-import {type Fields, fieldsOf} from '../../../cluster/generator/bindings.ts';
-import type {Caller} from '../../../cluster/generator/call-sequence.ts';
-import {type Plain, sharedCodec} from '../../../cluster/generator/codec.ts';
-import {isWrite} from '../../../cluster/requests/request-contents.ts';
-import {type ApiCall, isApiCall, type PlannedCall} from '../../../cluster/requests/request-schema.ts';
+import {isWrite} from '../../../cluster/clients/requests/request-contents.ts';
+import {type ApiCall, isApiCall, type PlannedCall} from '../../../cluster/clients/requests/request-schema.ts';
+import {reference} from '../../../cluster/protocol/generator/arbitraries.ts';
+import {type Fields, fieldsOf} from '../../../cluster/protocol/generator/bindings.ts';
+import type {Caller} from '../../../cluster/protocol/generator/call-sequence.ts';
+import {type Plain, sharedCodec} from '../../../cluster/protocol/generator/codec.ts';
 import {anyScale, oneIn} from './odds.ts';
 
 export interface Clients {

@@ -3,10 +3,10 @@
 // state of its own, and the faults that are aimed at programs.
 
 import type {Random} from '../../../base/random.ts';
-import type {Fault} from '../../../cluster/faults/fault-schema.ts';
-import {reference} from '../../../cluster/generator/arbitraries.ts';
-import {LEASE_SLOT_COUNT} from '../../../cluster/generator/lease.ts';
-import type {PlannedCall, RequestGroup} from '../../../cluster/requests/request-schema.ts';
+import type {PlannedCall, RequestGroup} from '../../../cluster/clients/requests/request-schema.ts';
+import type {Fault} from '../../../cluster/control/faults/fault-schema.ts';
+import {reference} from '../../../cluster/protocol/generator/arbitraries.ts';
+import {LEASE_SLOT_COUNT} from '../../../cluster/protocol/generator/lease.ts';
 import type {Engine} from '../../../history/engine.ts';
 import type {Build} from '../../../history/overrides.ts';
 import {

@@ -1,7 +1,8 @@
 // scenarios/search/space/loads.ts: situations of clients alone, with sizes on both sides of etcd's thresholds.
-import {reference} from '../../../cluster/generator/arbitraries.ts';
-import {LEASE_SLOT_COUNT} from '../../../cluster/generator/lease.ts';
-import type {PlannedCall} from '../../../cluster/requests/request-schema.ts';
+
+import type {PlannedCall} from '../../../cluster/clients/requests/request-schema.ts';
+import {reference} from '../../../cluster/protocol/generator/arbitraries.ts';
+import {LEASE_SLOT_COUNT} from '../../../cluster/protocol/generator/lease.ts';
 import {
   burst,
   call,

@@ -1,11 +1,12 @@
 // scenarios/search/space/moves.ts: the parts of a situation. They have an order but no times, so an experiment can make them as they
 // are, and a script can give them times.
-import type {Move, MoveOf} from '../../../cluster/experiments/experiment-schema.ts';
-import {SETTLE_US} from '../../../cluster/experiments/trial.ts';
-import {type Fault, faultSchema} from '../../../cluster/faults/fault-schema.ts';
-import {FAULT_SETTINGS, type FaultSetting} from '../../../cluster/faults/fault-settings.ts';
-import type {PlannedCall} from '../../../cluster/requests/request-schema.ts';
-import type {Step} from '../../../cluster/steps/steps.ts';
+
+import type {PlannedCall} from '../../../cluster/clients/requests/request-schema.ts';
+import {type Fault, faultSchema} from '../../../cluster/control/faults/fault-schema.ts';
+import {FAULT_SETTINGS, type FaultSetting} from '../../../cluster/control/faults/fault-settings.ts';
+import type {Move, MoveOf} from '../../../cluster/probes/experiments/experiment-schema.ts';
+import {SETTLE_US} from '../../../cluster/probes/experiments/trial.ts';
+import type {Step} from '../../../cluster/setup/steps/steps.ts';
 import {describeStep} from '../../../history/operator-step.ts';
 import {call} from './calls.ts';
 import {ALL, named} from './targets.ts';

@@ -1,9 +1,9 @@
 // scenarios/search/space/package-calls.ts: requests that fit the packages of etcd's Go client. Each has few keys, so that
 // calls concern each other.
 import type {Random} from '../../../base/random.ts';
-import {reference} from '../../../cluster/generator/arbitraries.ts';
-import type {Fields} from '../../../cluster/generator/bindings.ts';
-import type {PlannedCall} from '../../../cluster/requests/request-schema.ts';
+import type {PlannedCall} from '../../../cluster/clients/requests/request-schema.ts';
+import {reference} from '../../../cluster/protocol/generator/arbitraries.ts';
+import type {Fields} from '../../../cluster/protocol/generator/bindings.ts';
 import {NAMING_PREFIX} from '../../../history/package-calls.ts';
 import {call, edgeRevision, endWatches, numbered, revisionAt, sleep, WATCH, watch} from './calls.ts';
 import {anyScale, oneIn} from './odds.ts';

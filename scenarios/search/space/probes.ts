@@ -1,9 +1,10 @@
 // scenarios/search/space/probes.ts: how a member is asked what it has rebuilt. The search asks after each start and each snapshot, before
 // later work can repair or hide a mistake. An experiment asks at its end.
-import type {MoveOf} from '../../../cluster/experiments/experiment-schema.ts';
-import {reference} from '../../../cluster/generator/arbitraries.ts';
-import type {Plain} from '../../../cluster/generator/codec.ts';
-import type {PlannedCall, RequestGroup} from '../../../cluster/requests/request-schema.ts';
+
+import type {PlannedCall, RequestGroup} from '../../../cluster/clients/requests/request-schema.ts';
+import type {MoveOf} from '../../../cluster/probes/experiments/experiment-schema.ts';
+import {reference} from '../../../cluster/protocol/generator/arbitraries.ts';
+import type {Plain} from '../../../cluster/protocol/generator/codec.ts';
 import {call, endWatches, put, revisionAt, sleep, USUAL_KEYS, watch} from './calls.ts';
 import {requests, requestsAt} from './moves.ts';
 import {anyScale, oneIn} from './odds.ts';

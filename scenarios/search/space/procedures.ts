@@ -1,6 +1,6 @@
 // scenarios/search/space/procedures.ts: the situations that an operator makes.
-import type {Move} from '../../../cluster/experiments/experiment-schema.ts';
-import type {Step} from '../../../cluster/steps/steps.ts';
+import type {Move} from '../../../cluster/probes/experiments/experiment-schema.ts';
+import type {Step} from '../../../cluster/setup/steps/steps.ts';
 import {switchesOf} from '../../../server-core/release/ledger/change.ts';
 import {RESTORE_CHANGES} from '../../../server-core/release/ledger/restore.ts';
 import {minorOf} from '../../../server-core/release/release.ts';

@@ -2,9 +2,9 @@
 // blocked, or its start or its exit takes time.
 
 import {SECOND_US} from '../../../base/time-units.ts';
-import type {Fault} from '../../../cluster/faults/fault-schema.ts';
-import {reference} from '../../../cluster/generator/arbitraries.ts';
-import type {PlannedCall} from '../../../cluster/requests/request-schema.ts';
+import type {PlannedCall} from '../../../cluster/clients/requests/request-schema.ts';
+import type {Fault} from '../../../cluster/control/faults/fault-schema.ts';
+import {reference} from '../../../cluster/protocol/generator/arbitraries.ts';
 import {burst, call, read, sleep, USUAL_KEYS} from './calls.ts';
 import {drawFault} from './faults.ts';
 import {anyScale, oneIn} from './odds.ts';

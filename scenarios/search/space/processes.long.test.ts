@@ -2,7 +2,7 @@
 import {join} from 'node:path';
 import {describe, expect, test} from 'vitest';
 import {findCurrentBinaries} from '../../../base/testing/outside.ts';
-import {findBuilds} from '../../../cluster/binary/find-builds.ts';
+import {findBuilds} from '../../../cluster/engines/binary/find-builds.ts';
 import {buildOverride} from '../../../history/overrides.ts';
 import {parsePlan} from '../../plan/plan.ts';
 import {planOf} from '../../run-scenario.ts';

@@ -1,7 +1,7 @@
 // scenarios/search/space/program-faults.ts: the tables of the faults that are drawn for the user's program.
 import type {Random} from '../../../base/random.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
-import type {Fault} from '../../../cluster/faults/fault-schema.ts';
+import type {Fault} from '../../../cluster/control/faults/fault-schema.ts';
 import type {ProgramProfile} from '../../../history/go-program.ts';
 import {oneIn} from './odds.ts';
 import {ALL, LEADER} from './targets.ts';

@@ -1,12 +1,12 @@
 // scenarios/search/space/rudeness.ts: adds connections that no client library would make to a plan that is otherwise
 // complete. Each takes a well-formed request for a drawn listener and route, and spoils it in one drawn way.
 import type {Random} from '../../../base/random.ts';
-import {gatewayRoutesOf} from '../../../cluster/binary/api-schema.ts';
-import {locateBuild} from '../../../cluster/binary/build-file.ts';
-import type {CallOf} from '../../../cluster/requests/request-schema.ts';
-import {HTTP2_PREFACE, TLS_HANDSHAKE} from '../../../cluster/requests/rude-bytes.ts';
-import {listenersOf} from '../../../cluster/tls/listeners.ts';
-import {encodeHeader} from '../../../cluster/wire/header-block.ts';
+import type {CallOf} from '../../../cluster/clients/requests/request-schema.ts';
+import {HTTP2_PREFACE, TLS_HANDSHAKE} from '../../../cluster/clients/requests/rude-bytes.ts';
+import {listenersOf} from '../../../cluster/clients/tls/listeners.ts';
+import {gatewayRoutesOf} from '../../../cluster/engines/binary/api-schema.ts';
+import {locateBuild} from '../../../cluster/engines/binary/build-file.ts';
+import {encodeHeader} from '../../../cluster/protocol/wire/header-block.ts';
 import type {Engine} from '../../../history/engine.ts';
 import type {Build} from '../../../history/overrides.ts';
 import {hasFlagNamed} from '../../../server-core/release/flags.ts';

@@ -1,9 +1,9 @@
 // scenarios/search/space/scene.ts: what the entries of the table of situations are, and what they draw from.
 import type {Random} from '../../../base/random.ts';
+import type {PlannedCall} from '../../../cluster/clients/requests/request-schema.ts';
+import type {Fault, Target} from '../../../cluster/control/faults/fault-schema.ts';
 import type {AwaitedState} from '../../../cluster/evidence/awaited-states.ts';
-import type {Move} from '../../../cluster/experiments/experiment-schema.ts';
-import type {Fault, Target} from '../../../cluster/faults/fault-schema.ts';
-import type {PlannedCall} from '../../../cluster/requests/request-schema.ts';
+import type {Move} from '../../../cluster/probes/experiments/experiment-schema.ts';
 import {type Drawn, oneIn} from './odds.ts';
 import type {Script} from './script.ts';
 import {LEADER, named, type Timed} from './targets.ts';

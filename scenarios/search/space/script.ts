@@ -1,10 +1,10 @@
 // scenarios/search/space/script.ts: writes the faults, requests and steps of a plan in their order, and tracks the members.
 // Without an operator, everything has a time. With one, steps take their own time, so everything else begins with a step.
 import type {Random} from '../../../base/random.ts';
-import type {Fault} from '../../../cluster/faults/fault-schema.ts';
-import {reference} from '../../../cluster/generator/arbitraries.ts';
-import type {RequestGroup} from '../../../cluster/requests/request-schema.ts';
-import {joiningNames, type Step} from '../../../cluster/steps/steps.ts';
+import type {RequestGroup} from '../../../cluster/clients/requests/request-schema.ts';
+import type {Fault} from '../../../cluster/control/faults/fault-schema.ts';
+import {reference} from '../../../cluster/protocol/generator/arbitraries.ts';
+import {joiningNames, type Step} from '../../../cluster/setup/steps/steps.ts';
 import {runningVoters, votersAfter} from '../../operations/step-problems.ts';
 import {initialNames, type Plan, releasesOf} from '../../plan/plan-schema.ts';
 import {call} from './calls.ts';

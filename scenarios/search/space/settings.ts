@@ -2,8 +2,8 @@
 // default. They come from its help and its symbols, so those that a change adds are among them.
 
 import {SECOND_US} from '../../../base/time-units.ts';
-import {takesFlag} from '../../../cluster/binary/binary-flags.ts';
-import {locateBuild, supervisedOutput} from '../../../cluster/binary/build-file.ts';
+import {takesFlag} from '../../../cluster/engines/binary/binary-flags.ts';
+import {locateBuild, supervisedOutput} from '../../../cluster/engines/binary/build-file.ts';
 import {JWT_FLAG} from '../../../cluster/setup/token-key.ts';
 import {splitUnsimulated} from '../../../cluster/setup/unsimulated-flags.ts';
 import type {Build} from '../../../history/overrides.ts';

@@ -2,7 +2,7 @@
 // from it. The experiments and the differential test enumerate its states and procedures.
 
 import {must} from '../../../base/assert.ts';
-import type {Fault} from '../../../cluster/faults/fault-schema.ts';
+import type {Fault} from '../../../cluster/control/faults/fault-schema.ts';
 import {FAILPOINT_NAMES, type FailpointName} from '../../../server-core/release/failpoints.ts';
 import {manyLeases, manyStreams, manyWaiters, manyWatches} from './crowds.ts';
 import {

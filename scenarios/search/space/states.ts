@@ -1,8 +1,8 @@
 // scenarios/search/space/states.ts: the situations that faults and requests lead to, and the recovery from each.
 import {SECOND_US} from '../../../base/time-units.ts';
-import type {Move} from '../../../cluster/experiments/experiment-schema.ts';
-import {PATIENCE_US} from '../../../cluster/experiments/moves.ts';
-import {reference} from '../../../cluster/generator/arbitraries.ts';
+import type {Move} from '../../../cluster/probes/experiments/experiment-schema.ts';
+import {PATIENCE_US} from '../../../cluster/probes/experiments/moves.ts';
+import {reference} from '../../../cluster/protocol/generator/arbitraries.ts';
 import {call} from './calls.ts';
 import {ELECTION_US, faultOf, HEAL, pause, requests, requestsAt, SETTLE, steps} from './moves.ts';
 import type {Cast, Situation} from './scene.ts';

@@ -1,7 +1,8 @@
 // scenarios/search/space/targets.ts: faults and groups of requests with their times, and the members that they are aimed at.
+
+import type {PlannedCall, RequestGroup} from '../../../cluster/clients/requests/request-schema.ts';
+import type {Fault, Target} from '../../../cluster/control/faults/fault-schema.ts';
 import type {AwaitedState} from '../../../cluster/evidence/awaited-states.ts';
-import type {Fault, Target} from '../../../cluster/faults/fault-schema.ts';
-import type {PlannedCall, RequestGroup} from '../../../cluster/requests/request-schema.ts';
 
 /** Its time counts from the moment at which it is added to a script. */
 export type Timed = Fault | RequestGroup;

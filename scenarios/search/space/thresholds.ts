@@ -1,6 +1,6 @@
 // scenarios/search/space/thresholds.ts: the sizes of queues, batches and files, and the long periods, that are variables of a binary.
 // Lowering one costs less than a crowd or a wait that reaches it. A rule finds them in the symbols, so one that etcd adds or renames is among them.
-import {locateBuild} from '../../../cluster/binary/build-file.ts';
+import {locateBuild} from '../../../cluster/engines/binary/build-file.ts';
 import type {Engine} from '../../../history/engine.ts';
 import {tableOf} from '../../../sim/linux/executable/go-table.ts';
 import {integersOf} from '../../../sim/linux/executable/go-variables.ts';

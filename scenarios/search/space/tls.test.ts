@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest';
 import {Random} from '../../../base/random.ts';
-import {CALLER_NAMES, tlsSchema} from '../../../cluster/tls/tls-schema.ts';
+import {CALLER_NAMES, tlsSchema} from '../../../cluster/clients/tls/tls-schema.ts';
 import {applyOverrides} from '../../plan/overrides.ts';
 import {parsePlan} from '../../plan/plan.ts';
 import {runStored} from '../../testing/plans.ts';

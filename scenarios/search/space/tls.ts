@@ -2,18 +2,18 @@
 // as kubeadm sets it up, and each further flag by its own odds.
 import type {Random} from '../../../base/random.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
-import {takesFlag} from '../../../cluster/binary/binary-flags.ts';
-import {apiCallsOf} from '../../../cluster/requests/request-schema.ts';
-import {HOUR_US} from '../../../cluster/setup/limits.ts';
-import {tlsFlagsOf} from '../../../cluster/tls/tls-flags.ts';
-import {tlsProblems} from '../../../cluster/tls/tls-problems.ts';
+import {apiCallsOf} from '../../../cluster/clients/requests/request-schema.ts';
+import {tlsFlagsOf} from '../../../cluster/clients/tls/tls-flags.ts';
+import {tlsProblems} from '../../../cluster/clients/tls/tls-problems.ts';
 import {
   CALLER_NAMES,
   type CallerName,
   CIPHER_SUITES,
   type Tls,
   type TlsChange,
-} from '../../../cluster/tls/tls-schema.ts';
+} from '../../../cluster/clients/tls/tls-schema.ts';
+import {takesFlag} from '../../../cluster/engines/binary/binary-flags.ts';
+import {HOUR_US} from '../../../cluster/setup/limits.ts';
 import type {Engine} from '../../../history/engine.ts';
 import type {Build, PlanOverride} from '../../../history/overrides.ts';
 import {initialNames, type Plan, releasesOf} from '../../plan/plan-schema.ts';

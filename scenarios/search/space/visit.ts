@@ -1,9 +1,9 @@
 // scenarios/search/space/visit.ts: writes one situation into a script, and gives its moves their times.
 import {assert, must} from '../../../base/assert.ts';
-import type {Move, MoveOf} from '../../../cluster/experiments/experiment-schema.ts';
-import type {Fault} from '../../../cluster/faults/fault-schema.ts';
-import {type CallOf, requestCountOf} from '../../../cluster/requests/request-schema.ts';
-import type {Step} from '../../../cluster/steps/steps.ts';
+import {type CallOf, requestCountOf} from '../../../cluster/clients/requests/request-schema.ts';
+import type {Fault} from '../../../cluster/control/faults/fault-schema.ts';
+import type {Move, MoveOf} from '../../../cluster/probes/experiments/experiment-schema.ts';
+import type {Step} from '../../../cluster/setup/steps/steps.ts';
 import {EMPTY_ENTRY, requestsAt} from './moves.ts';
 import type {Cast, Situation} from './scene.ts';
 import type {Script} from './script.ts';

@@ -1,7 +1,8 @@
 // scenarios/search/space/volleys.ts: what a run does in any situation. Its own few kinds of requests and faults hit a member
 // within microseconds or milliseconds of each other, so any request can meet any fault in any state.
-import type {Fault, Target} from '../../../cluster/faults/fault-schema.ts';
-import type {PlannedCall} from '../../../cluster/requests/request-schema.ts';
+
+import type {PlannedCall} from '../../../cluster/clients/requests/request-schema.ts';
+import type {Fault, Target} from '../../../cluster/control/faults/fault-schema.ts';
 import {burst, read, sleep, write} from './calls.ts';
 import {impatient} from './habits.ts';
 import {anyScale, oneIn} from './odds.ts';

@@ -1,7 +1,8 @@
 // scenarios/search/space/works.ts: the situations in which a request makes a member work for a while, or in the background.
-import type {Move} from '../../../cluster/experiments/experiment-schema.ts';
-import {reference} from '../../../cluster/generator/arbitraries.ts';
-import type {PlannedCall} from '../../../cluster/requests/request-schema.ts';
+
+import type {PlannedCall} from '../../../cluster/clients/requests/request-schema.ts';
+import type {Move} from '../../../cluster/probes/experiments/experiment-schema.ts';
+import {reference} from '../../../cluster/protocol/generator/arbitraries.ts';
 import {call, endWatches, numbered, renewal, revisionAt, watch} from './calls.ts';
 import {requests, requestsAt} from './moves.ts';
 import type {Cast, Situation} from './scene.ts';

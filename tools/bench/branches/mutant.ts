@@ -3,9 +3,9 @@
 import {copyFileSync, existsSync, mkdirSync, rmSync, writeFileSync} from 'node:fs';
 import {dirname, join} from 'node:path';
 import {must} from '../../../base/assert.ts';
-import type {Entrance} from '../../../cluster/binary/branches/decision.ts';
-import {decisionsOf} from '../../../cluster/binary/branches/decisions.ts';
-import {DRIVER_NAME, driverPathOf, locateBuild, sha256Of} from '../../../cluster/binary/build-file.ts';
+import type {Entrance} from '../../../cluster/engines/binary/branches/decision.ts';
+import {decisionsOf} from '../../../cluster/engines/binary/branches/decisions.ts';
+import {DRIVER_NAME, driverPathOf, locateBuild, sha256Of} from '../../../cluster/engines/binary/build-file.ts';
 import type {Build} from '../../../history/overrides.ts';
 import {type GoTable, tableOf} from '../../../sim/linux/executable/go-table.ts';
 

@@ -1,6 +1,6 @@
 // tools/bench/branches/replays.ts: chooses the few runs that stand in for a whole night on a mutant.
 import {groupBy} from '../../../base/group-by.ts';
-import type {Decision} from '../../../cluster/binary/branches/decision.ts';
+import type {Decision} from '../../../cluster/engines/binary/branches/decision.ts';
 import {isIndependent} from '../../../history/findings/independent.ts';
 import {keyOfLine, type ResultLine} from '../../../runs/output/result-line.ts';
 import {RUNS_NOTED, sourceOfRun} from '../../../runs/results/branches.ts';

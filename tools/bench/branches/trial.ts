@@ -1,5 +1,5 @@
 // tools/bench/branches/trial.ts: replays runs of the clean night on one mutant, and says how far it was noticed.
-import type {Decision} from '../../../cluster/binary/branches/decision.ts';
+import type {Decision} from '../../../cluster/engines/binary/branches/decision.ts';
 import {exactSymptomOf, type Identity, isAlike} from '../../../history/findings/same-failure.ts';
 import {type Build, buildOverride, choiceOf} from '../../../history/overrides.ts';
 import type {Job} from '../../../runs/jobs/job.ts';

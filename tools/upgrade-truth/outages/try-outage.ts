@@ -1,9 +1,9 @@
 // tools/upgrade-truth/outages/try-outage.ts: one real outage: the answer of `recover`, its printed steps, and what they keep.
 import {existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {startWatchdog} from '../../../cluster/binary/watchdog.ts';
-import {reservePorts} from '../../../cluster/real/free-ports.ts';
-import {temporaryRoot} from '../../../cluster/real/temporary-root.ts';
+import {startWatchdog} from '../../../cluster/engines/binary/watchdog.ts';
+import {reservePorts} from '../../../cluster/engines/real/free-ports.ts';
+import {temporaryRoot} from '../../../cluster/engines/real/temporary-root.ts';
 import {listsAreRight, put} from '../clients.ts';
 import {copyFolder, type RealMachine, RealMachines} from '../machines.ts';
 import type {TrialOptions} from '../trial.ts';

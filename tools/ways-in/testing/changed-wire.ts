@@ -3,9 +3,9 @@
 import {vi} from 'vitest';
 import {concatBytes, fromBytes, toBytes} from '../../../base/byte-string.ts';
 import type {Connection, Frame} from '../../../base/env/network.ts';
-import {ClientConnection} from '../../../cluster/wire/client-connection.ts';
-import {PREFIX_SIZE} from '../../../cluster/wire/grpc-call.ts';
-import {encodeHeader} from '../../../cluster/wire/header-block.ts';
+import {ClientConnection} from '../../../cluster/protocol/wire/client-connection.ts';
+import {PREFIX_SIZE} from '../../../cluster/protocol/wire/grpc-call.ts';
+import {encodeHeader} from '../../../cluster/protocol/wire/header-block.ts';
 import {
   encodeFrames,
   FLAG,
@@ -15,7 +15,7 @@ import {
   type Http2Frame,
   PREFACE,
   writeUint32,
-} from '../../../cluster/wire/http2-frames.ts';
+} from '../../../cluster/protocol/wire/http2-frames.ts';
 import {type ClientPayload, clientPayloadOf} from '../../../server-core/api/payloads.ts';
 import {type Method, RPCS} from '../../../server-core/etcdserverpb/rpc.ts';
 import {CODE_NUMBERS} from '../../../server-core/rpctypes/code.ts';

@@ -1,6 +1,6 @@
 // tools/ways-in/testing/changes.ts: what a test does to the responses to one request of a script.
 import {equalBytes} from '../../../base/byte-string.ts';
-import type {ApiCall} from '../../../cluster/requests/request-schema.ts';
+import type {ApiCall} from '../../../cluster/clients/requests/request-schema.ts';
 import type {ClientPayload} from '../../../server-core/api/payloads.ts';
 import {responseHeader} from '../../../server-core/etcdserverpb/header-message.ts';
 import {type Method, RPCS} from '../../../server-core/etcdserverpb/rpc.ts';

@@ -1,6 +1,6 @@
 // tools/ways-in/testing/go-program.ts: the way of a Go program on the virtual clock. player.go sends the script to a binary.
 import {toBytes} from '../../../base/byte-string.ts';
-import {inspectProgram} from '../../../cluster/binary/program-file.ts';
+import {inspectProgram} from '../../../cluster/engines/binary/program-file.ts';
 import {toBase64} from '../../../library/run/text.ts';
 import {RPCS} from '../../../server-core/etcdserverpb/rpc.ts';
 import {runAsCase} from './in-cases.ts';

@@ -1,5 +1,5 @@
 // tools/ways-in/testing/in-cases.ts: the ways that belong to a case: its own clients, and the real clients of a served cluster.
-import type {ApiCall} from '../../../cluster/requests/request-schema.ts';
+import type {ApiCall} from '../../../cluster/clients/requests/request-schema.ts';
 import type {VirtualEngine} from '../../../history/engine.ts';
 import type {Finding} from '../../../history/findings/finding.ts';
 import type {Client} from '../../../library/api/client.ts';

@@ -2,13 +2,13 @@
 import {vi} from 'vitest';
 import type {Env} from '../../../base/env/env.ts';
 import {type Fiber, sleepUs} from '../../../base/env/fiber.ts';
+import {loggedRequest} from '../../../cluster/clients/outside/history-watches.ts';
+import type {ApiCall, PlannedCall} from '../../../cluster/clients/requests/request-schema.ts';
+import type {Workplace} from '../../../cluster/clients/traffic/workload.ts';
+import {sendV2} from '../../../cluster/clients/traffic/workloads/v2-user.ts';
+import {PROGRAMS} from '../../../cluster/clients/traffic/workloads.ts';
 import type {RecordedClient} from '../../../cluster/evidence/recorded-client.ts';
 import type {RecordedWatcher} from '../../../cluster/evidence/recorded-watcher.ts';
-import {loggedRequest} from '../../../cluster/outside/history-watches.ts';
-import type {ApiCall, PlannedCall} from '../../../cluster/requests/request-schema.ts';
-import type {Workplace} from '../../../cluster/traffic/workload.ts';
-import {sendV2} from '../../../cluster/traffic/workloads/v2-user.ts';
-import {PROGRAMS} from '../../../cluster/traffic/workloads.ts';
 import {releasesWithBinary, type VirtualEngine} from '../../../history/engine.ts';
 import type {Finding} from '../../../history/findings/finding.ts';
 import {runStored, type StoredPlan} from '../../../scenarios/testing/plans.ts';

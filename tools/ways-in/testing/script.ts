@@ -1,7 +1,8 @@
 // tools/ways-in/testing/script.ts: requests that are written once, and sent through each way in. They have the form in which a plan
 // lists them. One member gets them, one after the other, so each revision is known beforehand.
-import {type Plain, sharedCodec} from '../../../cluster/generator/codec.ts';
-import type {ApiCall, CallOf} from '../../../cluster/requests/request-schema.ts';
+
+import type {ApiCall, CallOf} from '../../../cluster/clients/requests/request-schema.ts';
+import {type Plain, sharedCodec} from '../../../cluster/protocol/generator/codec.ts';
 import {isMethod, type Method, RPCS} from '../../../server-core/etcdserverpb/rpc.ts';
 import type {HttpRequest} from '../../../server-core/v2api/http.ts';
 

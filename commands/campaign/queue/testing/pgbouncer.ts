@@ -6,7 +6,7 @@ import {chmodSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {setTimeout as sleep} from 'node:timers/promises';
-import {reservePorts} from '../../../../cluster/real/free-ports.ts';
+import {reservePorts} from '../../../../cluster/engines/real/free-ports.ts';
 import {PASSWORD, serverUser, sql} from './postgres-server.ts';
 
 export interface PgBouncer {

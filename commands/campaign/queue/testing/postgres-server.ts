@@ -10,9 +10,9 @@ import {join} from 'node:path';
 import {setTimeout as sleep} from 'node:timers/promises';
 import {promisify} from 'node:util';
 import pg from 'pg';
-import type {CertificateFiles} from '../../../../cluster/real/certificate.ts';
-import type {ReservedPorts} from '../../../../cluster/real/free-ports.ts';
-import {reservePorts} from '../../../../cluster/real/free-ports.ts';
+import type {CertificateFiles} from '../../../../cluster/engines/real/certificate.ts';
+import type {ReservedPorts} from '../../../../cluster/engines/real/free-ports.ts';
+import {reservePorts} from '../../../../cluster/engines/real/free-ports.ts';
 
 /** With every kind of character that a URL must encode. */
 export const PASSWORD = 'Zebra@9/k#w&q%';

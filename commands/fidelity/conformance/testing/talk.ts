@@ -1,7 +1,7 @@
 // commands/fidelity/conformance/testing/talk.ts: calls to a simulated cluster with typed requests, for transcripts of real servers.
 
 import {assert} from '../../../../base/assert.ts';
-import type {SimulatedCluster} from '../../../../cluster/simulated/simulated-cluster.ts';
+import type {SimulatedCluster} from '../../../../cluster/engines/simulated/simulated-cluster.ts';
 import {startMembers} from '../../wire/compared-cluster.ts';
 import {memberNames, simulatedLike} from '../../wire/fresh-clusters.ts';
 import {beginCall, openStream, type Reply} from '../../wire/raw-calls.ts';

@@ -1,9 +1,9 @@
 // commands/serve/front/testing/fronted.ts: simulated members on real ports, without a journal, and a client that speaks gRPC byte by byte.
 import http2 from 'node:http2';
 import {setTimeout as sleepMs} from 'node:timers/promises';
-import {Gate} from '../../../../cluster/outside/gate.ts';
-import type {OutsideInput} from '../../../../cluster/outside/inputs.ts';
-import {SimulatedCluster} from '../../../../cluster/simulated/simulated-cluster.ts';
+import {Gate} from '../../../../cluster/clients/outside/gate.ts';
+import type {OutsideInput} from '../../../../cluster/clients/outside/inputs.ts';
+import {SimulatedCluster} from '../../../../cluster/engines/simulated/simulated-cluster.ts';
 import {type Method, RPCS} from '../../../../server-core/etcdserverpb/rpc.ts';
 import {Front} from '../front.ts';
 import {limitsOfFlags} from '../http2-limits.ts';

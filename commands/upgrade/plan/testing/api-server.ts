@@ -2,8 +2,8 @@
 import {spawn} from 'node:child_process';
 import {once} from 'node:events';
 import {createInterface} from 'node:readline';
-import {reservePorts} from '../../../../cluster/real/free-ports.ts';
-import {plainFlags, startEtcd} from '../../../../cluster/real/start-etcd.ts';
+import {reservePorts} from '../../../../cluster/engines/real/free-ports.ts';
+import {plainFlags, startEtcd} from '../../../../cluster/engines/real/start-etcd.ts';
 
 const EXAMPLE = new URL('../../../../docs/examples/kubernetes/api-server.mjs', import.meta.url);
 

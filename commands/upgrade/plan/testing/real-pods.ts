@@ -4,7 +4,7 @@ import {execFile, execFileSync, type spawn} from 'node:child_process';
 import {appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {must} from '../../../../base/assert.ts';
-import {startEtcd} from '../../../../cluster/real/start-etcd.ts';
+import {startEtcd} from '../../../../cluster/engines/real/start-etcd.ts';
 import {word} from '../../../../deployment/plan/lines.ts';
 import {groupsOf, stepsIn} from '../../../../deployment/plan/parts.ts';
 import type {Runbook} from '../../../../deployment/plan/runbook.ts';

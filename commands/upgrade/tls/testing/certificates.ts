@@ -1,7 +1,7 @@
 // commands/upgrade/tls/testing/certificates.ts: certificates as a user could have them.
 import {isIP} from 'node:net';
 import forge from 'node-forge';
-import {derivedKey} from '../../../../cluster/binary/x509/derived-key.ts';
+import {derivedKey} from '../../../../cluster/engines/binary/x509/derived-key.ts';
 
 /** A time at which they are valid. */
 export const NOW = Date.UTC(2026, 5, 1);

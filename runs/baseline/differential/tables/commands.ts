@@ -1,10 +1,10 @@
 // runs/baseline/differential/tables/commands.ts: each subcommand of etcdctl and etcdutl. Commands,
 // arguments and flags come from the help of each program.
 
-import {COPIED_DATA} from '../../../../cluster/experiments/commands.ts';
-import type {MoveOf} from '../../../../cluster/experiments/experiment-schema.ts';
-import {GENERATED_ROOT} from '../../../../cluster/generator/auth.ts';
-import {CLIENT_PORT} from '../../../../cluster/members/member-program.ts';
+import {CLIENT_PORT} from '../../../../cluster/control/members/member-program.ts';
+import {COPIED_DATA} from '../../../../cluster/probes/experiments/commands.ts';
+import type {MoveOf} from '../../../../cluster/probes/experiments/experiment-schema.ts';
+import {GENERATED_ROOT} from '../../../../cluster/protocol/generator/auth.ts';
 import type {Action} from '../../experiments/actions/action.ts';
 import {ONE} from '../../experiments/draft.ts';
 import type {Script} from '../script.ts';

@@ -3,8 +3,8 @@
 
 import {groupBy} from '../../../../base/group-by.ts';
 import {SECOND_US} from '../../../../base/time-units.ts';
-import {repetitionsIn} from '../../../../cluster/requests/request-contents.ts';
-import type {PlannedCall} from '../../../../cluster/requests/request-schema.ts';
+import {repetitionsIn} from '../../../../cluster/clients/requests/request-contents.ts';
+import type {PlannedCall} from '../../../../cluster/clients/requests/request-schema.ts';
 import {JWT_FLAG} from '../../../../cluster/setup/token-key.ts';
 import {WATCH} from '../../../../scenarios/search/space/calls.ts';
 import {pause, requests} from '../../../../scenarios/search/space/moves.ts';

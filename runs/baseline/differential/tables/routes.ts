@@ -1,6 +1,6 @@
 // runs/baseline/differential/tables/routes.ts: HTTP routes of both ports with each method, and with bodies that they cannot use.
 
-import {CLIENT_PORT, PEER_PORT} from '../../../../cluster/members/member-program.ts';
+import {CLIENT_PORT, PEER_PORT} from '../../../../cluster/control/members/member-program.ts';
 import {grouped} from '../../../../reports/format.ts';
 import {requests} from '../../../../scenarios/search/space/moves.ts';
 import {CLIENT_ROUTES, PEER_ROUTES} from '../../../../scenarios/search/space/routes.ts';

@@ -2,7 +2,7 @@
 // a hundred requests, so it has many settings at once. One that fails is halved until the others have been tried too.
 
 import {groupBy} from '../../../../base/group-by.ts';
-import {CLIENT_PORT, SECOND_CLIENT_PORT} from '../../../../cluster/members/member-program.ts';
+import {CLIENT_PORT, SECOND_CLIENT_PORT} from '../../../../cluster/control/members/member-program.ts';
 import {call} from '../../../../scenarios/search/space/calls.ts';
 import {requests} from '../../../../scenarios/search/space/moves.ts';
 import {type Described, type Option, otherValuesOf, type Setting} from '../../../../scenarios/search/space/settings.ts';

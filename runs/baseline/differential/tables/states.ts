@@ -1,5 +1,5 @@
 // runs/baseline/differential/tables/states.ts: the states of a cluster, and the requests that meet each of them.
-import type {Move} from '../../../../cluster/experiments/experiment-schema.ts';
+import type {Move} from '../../../../cluster/probes/experiments/experiment-schema.ts';
 import {call} from '../../../../scenarios/search/space/calls.ts';
 import {ELECTION_US, pause, requests, SETTLE} from '../../../../scenarios/search/space/moves.ts';
 import {PROCEDURES} from '../../../../scenarios/search/space/procedures.ts';

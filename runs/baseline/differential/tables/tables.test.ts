@@ -1,7 +1,7 @@
 // The tables are complete by construction, and each of their scripts can be stored in a plan.
 import {expect, test} from 'vitest';
-import {experimentProblems, experimentsSchema} from '../../../../cluster/experiments/experiment-schema.ts';
-import {sharedCodec} from '../../../../cluster/generator/codec.ts';
+import {experimentProblems, experimentsSchema} from '../../../../cluster/probes/experiments/experiment-schema.ts';
+import {sharedCodec} from '../../../../cluster/protocol/generator/codec.ts';
 import {CALLERS, callsOf} from '../../experiments/actions/action.ts';
 import {experimentOf} from '../../experiments/draft.ts';
 import {allActionsOf, draftOf} from '../script.ts';

@@ -1,7 +1,7 @@
 // runs/baseline/differential/tables/through.ts: the usual requests through etcd's Go client and its proxies.
 
 import {must} from '../../../../base/assert.ts';
-import {clientAddress} from '../../../../cluster/etcdctl/commands.ts';
+import {clientAddress} from '../../../../cluster/protocol/etcdctl/commands.ts';
 import type {Through} from '../../../../history/through.ts';
 import {type Action, varied} from '../../experiments/actions/action.ts';
 import {ONE} from '../../experiments/draft.ts';

@@ -1,6 +1,6 @@
 // runs/baseline/differential/tables/versions.ts: rolling changes of version. The baseline makes the same steps, with itself in place of
 // the build.
-import type {Move} from '../../../../cluster/experiments/experiment-schema.ts';
+import type {Move} from '../../../../cluster/probes/experiments/experiment-schema.ts';
 import {call} from '../../../../scenarios/search/space/calls.ts';
 import {HEAL, moveOfStep, pause, requests} from '../../../../scenarios/search/space/moves.ts';
 import {type Action, callsOf, onAll, renamed} from '../../experiments/actions/action.ts';

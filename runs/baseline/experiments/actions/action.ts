@@ -1,8 +1,8 @@
 // runs/baseline/experiments/actions/action.ts: what the tables of actions contain, and the small parts that they are made of.
 
-import type {Move, MoveOf} from '../../../../cluster/experiments/experiment-schema.ts';
-import {hasOperation} from '../../../../cluster/requests/request-contents.ts';
-import {type ApiCall, isApiCall, type PlannedCall} from '../../../../cluster/requests/request-schema.ts';
+import {hasOperation} from '../../../../cluster/clients/requests/request-contents.ts';
+import {type ApiCall, isApiCall, type PlannedCall} from '../../../../cluster/clients/requests/request-schema.ts';
+import type {Move, MoveOf} from '../../../../cluster/probes/experiments/experiment-schema.ts';
 import type {Through} from '../../../../history/through.ts';
 
 /** What exists in every short history before an action that concerns it, and is looked at afterwards. Keys always do. */

@@ -1,7 +1,7 @@
 // runs/baseline/experiments/actions/bulk-changes.ts: many changes in one action. A restart or a snapshot costs as much as a hundred
 // requests, so each meets all of them at once.
 
-import type {Move} from '../../../../cluster/experiments/experiment-schema.ts';
+import type {Move} from '../../../../cluster/probes/experiments/experiment-schema.ts';
 import {type Action, callsOf, isRemoval, renamed, type Subject} from './action.ts';
 import {allRequests} from './catalog.ts';
 

@@ -1,6 +1,6 @@
 // The actions follow from the tables of the search, so a new RPC or fault needs no entry of its own.
 import {expect, test} from 'vitest';
-import {experimentProblems, experimentsSchema} from '../../../../cluster/experiments/experiment-schema.ts';
+import {experimentProblems, experimentsSchema} from '../../../../cluster/probes/experiments/experiment-schema.ts';
 import {FAULTS} from '../../../../scenarios/search/space/faults.ts';
 import {experimentOf} from '../draft.ts';
 import {allRequests} from './catalog.ts';

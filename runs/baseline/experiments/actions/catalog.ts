@@ -1,5 +1,5 @@
 // runs/baseline/experiments/actions/catalog.ts: all actions that a cluster can have, and which of them are worth meeting first.
-import type {Move, MoveOf} from '../../../../cluster/experiments/experiment-schema.ts';
+import type {Move, MoveOf} from '../../../../cluster/probes/experiments/experiment-schema.ts';
 import {missingRestoreTool} from '../../../../scenarios/plan/setup-problem.ts';
 import {isEvent, type Site} from '../draft.ts';
 import type {Side} from '../task.ts';

@@ -1,6 +1,6 @@
 // runs/baseline/experiments/actions/events.ts: the actions that happen to a cluster: each fault of the search's table on each member,
 // in a short and a long form, each state of the table of situations, and time that passes.
-import type {Move} from '../../../../cluster/experiments/experiment-schema.ts';
+import type {Move} from '../../../../cluster/probes/experiments/experiment-schema.ts';
 import {type DrawnFaultKind, FAULTS} from '../../../../scenarios/search/space/faults.ts';
 import {
   ELECTION_US,

@@ -1,11 +1,12 @@
 // runs/baseline/experiments/actions/histories.ts: keys, leases, watches, users and members, each in every short history at once.
 // They have the names that the generator draws, so its requests meet them too.
-import type {Move} from '../../../../cluster/experiments/experiment-schema.ts';
-import {reference} from '../../../../cluster/generator/arbitraries.ts';
-import {GENERATED_ROOT} from '../../../../cluster/generator/auth.ts';
-import type {Fields} from '../../../../cluster/generator/bindings.ts';
-import type {Plain} from '../../../../cluster/generator/codec.ts';
-import type {CallOf} from '../../../../cluster/requests/request-schema.ts';
+
+import type {CallOf} from '../../../../cluster/clients/requests/request-schema.ts';
+import type {Move} from '../../../../cluster/probes/experiments/experiment-schema.ts';
+import {reference} from '../../../../cluster/protocol/generator/arbitraries.ts';
+import {GENERATED_ROOT} from '../../../../cluster/protocol/generator/auth.ts';
+import type {Fields} from '../../../../cluster/protocol/generator/bindings.ts';
+import type {Plain} from '../../../../cluster/protocol/generator/codec.ts';
 import {call, numbered, revisionAt, USUAL_KEYS, WATCH, watch} from '../../../../scenarios/search/space/calls.ts';
 import {requests, SETTLE} from '../../../../scenarios/search/space/moves.ts';
 import {onAll, type Subject} from './action.ts';

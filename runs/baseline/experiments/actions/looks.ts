@@ -1,6 +1,6 @@
 // runs/baseline/experiments/actions/looks.ts: how an experiment looks at the cluster afterwards. It first reads, on every member. Then it
 // writes, because what a member has only in memory, such as the lease of a key, shows only in what it does next.
-import type {Move} from '../../../../cluster/experiments/experiment-schema.ts';
+import type {Move} from '../../../../cluster/probes/experiments/experiment-schema.ts';
 import {call} from '../../../../scenarios/search/space/calls.ts';
 import {requests} from '../../../../scenarios/search/space/moves.ts';
 import {readsOf, TOKENS} from '../../../../scenarios/search/space/probes.ts';

@@ -1,9 +1,10 @@
 // runs/baseline/experiments/actions/requests.ts: an action for each RPC of the API's schema, and one for each value of each of its
 // fields. So a new RPC or field needs no entry here. Values are chosen by what a field's name says, and meet the histories.
-import {reference} from '../../../../cluster/generator/arbitraries.ts';
-import type {Fields} from '../../../../cluster/generator/bindings.ts';
-import {type FieldShape, type Plain, type Rpc, sharedCodec} from '../../../../cluster/generator/codec.ts';
-import type {ApiCall} from '../../../../cluster/requests/request-schema.ts';
+
+import type {ApiCall} from '../../../../cluster/clients/requests/request-schema.ts';
+import {reference} from '../../../../cluster/protocol/generator/arbitraries.ts';
+import type {Fields} from '../../../../cluster/protocol/generator/bindings.ts';
+import {type FieldShape, type Plain, type Rpc, sharedCodec} from '../../../../cluster/protocol/generator/codec.ts';
 import {revisionAt, USUAL_KEYS} from '../../../../scenarios/search/space/calls.ts';
 import {requests} from '../../../../scenarios/search/space/moves.ts';
 import type {Action, Subject} from './action.ts';

@@ -1,5 +1,5 @@
 // runs/baseline/experiments/actions/steps.ts: the procedures of the table of situations as actions. The compiler keeps the list complete.
-import type {StepKind} from '../../../../cluster/steps/steps.ts';
+import type {StepKind} from '../../../../cluster/setup/steps/steps.ts';
 import {HEAL} from '../../../../scenarios/search/space/moves.ts';
 import {namesOf} from '../../../../scenarios/search/space/odds.ts';
 import {PROCEDURES} from '../../../../scenarios/search/space/procedures.ts';

@@ -1,8 +1,9 @@
 // runs/baseline/experiments/actions/wide-requests.ts: the actions that meet every history at once, transactions, and the requests of
 // users with few permissions. They are composed of the forms in requests.ts.
-import type {Fields} from '../../../../cluster/generator/bindings.ts';
-import {sharedCodec} from '../../../../cluster/generator/codec.ts';
-import {isApiCall, type PlannedCall} from '../../../../cluster/requests/request-schema.ts';
+
+import {isApiCall, type PlannedCall} from '../../../../cluster/clients/requests/request-schema.ts';
+import type {Fields} from '../../../../cluster/protocol/generator/bindings.ts';
+import {sharedCodec} from '../../../../cluster/protocol/generator/codec.ts';
 import {call, revisionAt, USUAL_KEYS, watch} from '../../../../scenarios/search/space/calls.ts';
 import {requests} from '../../../../scenarios/search/space/moves.ts';
 import {type Action, byCaller, type Subject} from './action.ts';

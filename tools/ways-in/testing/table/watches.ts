@@ -1,5 +1,5 @@
 // tools/ways-in/testing/table/watches.ts: the rows for watches.
-import type {ApiCall} from '../../../../cluster/requests/request-schema.ts';
+import type {ApiCall} from '../../../../cluster/clients/requests/request-schema.ts';
 import type {WatchRule} from '../../../../history/findings/rules/watch.ts';
 import {keyValue} from '../../../../server-core/etcdserverpb/header-message.ts';
 import type {Event, KeyValue} from '../../../../server-core/etcdserverpb/types.ts';

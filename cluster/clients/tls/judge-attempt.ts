@@ -1,0 +1,116 @@
+// cluster/clients/tls/judge-attempt.ts: the check of one request of a caller. A fault can keep a caller from being served, but no
+// fault explains an answer to a caller whom the settings refuse.
+import {type Finding, finding} from '../../../history/findings/finding.ts';
+import type {Offer} from './callers.ts';
+import {type Moment, REFUSALS, refusalOf} from './expectations.ts';
+import {isOfGateway, type Listener, REQUESTS, type RequestName} from './listeners.ts';
+import type {CallerName, Tls} from './tls-schema.ts';
+
+export interface Attempt {
+  readonly member: string;
+  readonly caller: CallerName;
+  readonly listener: Listener;
+  readonly request: RequestName;
+  /** Undefined: it does not use TLS. */
+  readonly offer: Offer | undefined;
+}
+
+/** As driver/callers.go prints it. */
+export interface Result {
+  /** Of HTTP. 0: there was no response. */
+  readonly status: number;
+  /** Empty unless a server of gRPC has answered. */
+  readonly grpcStatus: string;
+  /** The error of the connection, or that in the response. */
+  readonly error: string;
+  /** Of the certificate that the member has presented. 0: there was none, or a session was resumed. */
+  readonly serial: number;
+}
+
+/** What was true at some time between the beginning of an attempt and its result. */
+export interface Circumstances {
+  /** The earliest and the latest. None: a fault has set the member's clock, so the times between them are not known. */
+  readonly moments: readonly Moment[];
+  /** Of the certificates that the listener's file has had. */
+  readonly serials: readonly number[];
+  /** No fault lasted, and the member served clients. */
+  readonly isCalm: boolean;
+  /** The gateway is a client of its own member, and pauses after that has refused its certificate. */
+  readonly hasGatewayPaused: boolean;
+  /** Authentication was enabled all the time. */
+  readonly hasAuth: boolean;
+}
+
+const OK = 200;
+const [BAD_REQUEST, NOT_FOUND, UNAVAILABLE] = [400, 404, 503];
+
+/** Go's HTTP server answers plain text on a port for TLS with this status, before any handler runs. */
+export const isAnswered = ({offer, listener}: Attempt, {status}: Result): boolean =>
+  status !== 0 && !(status === BAD_REQUEST && offer === undefined && listener.side !== undefined);
+
+const isOfMetrics = ({name}: Listener): boolean => name === 'metrics' || name === 'plain metrics';
+
+/** An error of etcd itself, such as a missing login or an alarm, has reached the service. */
+function isServed({request, listener}: Attempt, {status, grpcStatus, error}: Result): boolean {
+  if (status === 0) return false;
+  if (REQUESTS[request].protocol === 'grpc') return grpcStatus !== '';
+  if (isOfGateway(request)) return isOfMetrics(listener) || status !== UNAVAILABLE || error.includes('etcdserver: ');
+  return status === OK || (isOfMetrics(listener) && status === UNAVAILABLE);
+}
+
+const factsOf = ({member, caller, listener, request}: Attempt, {status, error}: Result) => ({
+  member,
+  caller,
+  listener: listener.name,
+  request: REQUESTS[request].description,
+  result: error === '' ? `HTTP status ${status}` : error,
+});
+
+/** Why the caller is not logged in as a user with permission; undefined: it is. */
+function whyNoLogin({clientAuth}: Tls, {request, offer}: Attempt): string | undefined {
+  if (isOfGateway(request)) return 'the gateway has no login by common name';
+  if (clientAuth !== 'required') return 'a login by common name needs --client-cert-auth';
+  return offer?.certificate?.commonName === 'root' ? undefined : 'its common name is no user';
+}
+
+function judgeLogin(tls: Tls, attempt: Attempt, result: Result): Finding[] {
+  const why = whyNoLogin(tls, attempt);
+  const facts = factsOf(attempt, result);
+  if (why === undefined)
+    return /permission denied|user name is empty/.test(result.error)
+      ? [finding('certificate-login-rejected', facts)]
+      : [];
+  const hasData = attempt.request === 'login' ? result.grpcStatus === '0' : result.status === OK;
+  return hasData ? [finding('certificate-login-accepted', {...facts, why})] : [];
+}
+
+function judgeAdmitted(tls: Tls, attempt: Attempt, result: Result, around: Circumstances): Finding[] {
+  const {request, listener} = attempt;
+  const facts = factsOf(attempt, result);
+  if (request === 'login' || request === 'gatewayLogin') return around.hasAuth ? judgeLogin(tls, attempt, result) : [];
+  if (request === 'gateway' && isOfMetrics(listener) && ![0, NOT_FOUND].includes(result.status))
+    return [finding('api-on-metrics-listener', facts)];
+  if (isServed(attempt, result) || (request === 'gateway' && around.hasGatewayPaused)) return [];
+  // No fault makes a member send an alert. A rotation can, between the reads of the certificate and of its key.
+  const isRejected = result.status === 0 && result.error.includes('remote error: tls') && around.serials.length === 1;
+  return around.isCalm || isRejected ? [finding('admitted-caller-not-served', facts)] : [];
+}
+
+export function judgeAttempt(tls: Tls, attempt: Attempt, result: Result, around: Circumstances): Finding[] {
+  const {side} = attempt.listener;
+  const {moments, serials} = around;
+  const facts = factsOf(attempt, result);
+  const findings: Finding[] = [];
+  if (result.serial !== 0 && !serials.includes(result.serial))
+    findings.push(
+      finding('old-certificate-presented', {...facts, presented: `${result.serial}`, current: serials.join(', then ')}),
+    );
+  const refusals = new Set(moments.map((moment) => side && refusalOf(tls, side, attempt.offer, moment)));
+  // If a certificate has expired or was revoked in the meantime, either result is right.
+  if (refusals.size !== 1) return findings;
+  const [refusal] = refusals;
+  if (refusal === undefined) findings.push(...judgeAdmitted(tls, attempt, result, around));
+  else if (isAnswered(attempt, result))
+    findings.push(finding('refused-caller-answered', {...facts, refusal, why: REFUSALS[refusal]}));
+  return findings;
+}

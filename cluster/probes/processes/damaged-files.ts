@@ -1,0 +1,92 @@
+// cluster/probes/processes/damaged-files.ts: a member must refuse to start on files that lack a part of its log or its state. Otherwise
+// it votes and serves with less than it has acknowledged. Source: etcd documentation, "etcd persistent storage files".
+import {fromBytes} from '../../../base/byte-string.ts';
+import {after, type Fiber, sleepUs} from '../../../base/env/fiber.ts';
+import {type Finding, finding} from '../../../history/findings/finding.ts';
+import {walFolder} from '../../../server-core/datadir/offline-log.ts';
+import {segmentsFrom} from '../../../server-core/wal/names.ts';
+import type {SimDisk} from '../../../sim/disk.ts';
+import {DATA_DIR} from '../../control/members/member-program.ts';
+import {WalTail} from '../../evidence/wal-tail.ts';
+import type {DamageName} from './choices.ts';
+import {VALUE} from './damaged-value.ts';
+import {diskOf, snapshotsIn, walNamesOn} from './member-wal.ts';
+import type {Use} from './use.ts';
+
+const WAL = walFolder(DATA_DIR);
+const LOOK_US = 50_000;
+/** A WAL file is preallocated with 64 MB, of which most runs write far less than this. */
+const READ_BYTES = 2 ** 20;
+const EMPTY_END_BYTES = 4_096;
+
+interface Files {
+  readonly disk: SimDisk;
+  /** 0: the member has no snapshot. */
+  readonly snapshotIndex: number;
+  /** The WAL files that a start reads, oldest first. */
+  readonly needed: readonly string[];
+  /** The entry of the stored value comes after the snapshot. */
+  readonly needsValue: boolean;
+}
+
+/** False: these files cannot have that damage. */
+type Damage = (files: Files) => boolean;
+
+const changeBitOfEntry: Damage = ({disk, needed, needsValue}) => {
+  const path = `${WAL}/${needed.at(-1)}`;
+  const bytes = disk.peek(path, 0, READ_BYTES)?.slice() ?? new Uint8Array(0);
+  const isWhole = bytes.length < READ_BYTES || bytes.subarray(-EMPTY_END_BYTES).every((byte) => byte === 0);
+  const at = fromBytes(bytes).indexOf(VALUE);
+  if (!needsValue || !isWhole || at < 0) return false;
+  bytes[at] = (bytes[at] ?? 0) ^ 1;
+  disk.importFile(path, bytes);
+  return true;
+};
+
+/** A log without its last file only looks shorter. */
+const removeWalFile: Damage = ({disk, needed}) => {
+  if (needed.length < 3) return false;
+  disk.removePath(`${WAL}/${needed.at(-2)}`);
+  return true;
+};
+
+/** A member can rebuild its database from a whole log, and can take one that it has received earlier. */
+const removeDatabase: Damage = ({disk, snapshotIndex}) => {
+  if (snapshotIndex === 0 || disk.paths().some((path) => path.endsWith('.snap.db'))) return false;
+  disk.removePath(`${DATA_DIR}/member/snap/db`);
+  return true;
+};
+
+/** `text` is for the finding. */
+const DAMAGES: Readonly<Record<DamageName, {readonly text: string; readonly make: Damage}>> = {
+  'changed-bit': {text: 'a changed bit in an entry of its WAL', make: changeBitOfEntry},
+  'missing-wal-file': {text: 'a gap between its WAL files', make: removeWalFile},
+  'missing-database': {text: 'a snapshot, but no database', make: removeDatabase},
+};
+
+/** Undefined: the reading has not reached the stored value, as when a fault has damaged an earlier record. */
+function filesOn(disk: SimDisk): Files | undefined {
+  const records = new WalTail(disk, WAL).readAll();
+  const entries = records.flatMap((one) => (one.kind === 'entry' ? one.entry : []));
+  const stored = entries.findLast(({data}) => data !== undefined && fromBytes(data).includes(VALUE));
+  if (stored === undefined) return undefined;
+  const snapshotIndex = Math.max(0, ...snapshotsIn(records));
+  const needed = segmentsFrom(walNamesOn(disk), snapshotIndex) ?? [];
+  return {disk, snapshotIndex, needed, needsValue: stored.index > snapshotIndex};
+}
+
+/** After storeValue() and the shutdown of the member. Undefined: it could not be tried. */
+export function* acceptedDamage(use: Use, names: readonly DamageName[]): Fiber<Finding[] | undefined> {
+  const {env, port, members, waits} = use.site;
+  const files = filesOn(diskOf(use));
+  const damage = files && names.map((name) => DAMAGES[name]).find(({make}) => make(files))?.text;
+  if (damage === undefined) return undefined;
+  const member = members.named(use.member);
+  // Releases differ in their message, and in whether they panic.
+  member.expectedEnd = '';
+  members.letRun(member);
+  const late = after(env.clock, waits.patienceUs);
+  while (port.stateOf(member.name).kind === 'starting' && !late.ready()) yield* sleepUs(env.clock, LOOK_US);
+  if (!member.isUp) return [];
+  return late.ready() ? undefined : [finding('damage-accepted', {member: member.name, damage})];
+}

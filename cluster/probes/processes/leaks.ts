@@ -1,0 +1,200 @@
+// cluster/probes/processes/leaks.ts: finds leaks without a baseline. What a process still holds when the clients have left leads to
+// some actions. It is a leak if it grows with each repetition of those, and no timeout takes it back.
+
+import type {Fiber} from '../../../base/env/fiber.ts';
+import {groupBy} from '../../../base/group-by.ts';
+import {MissingProgram} from '../../../base/input-error.ts';
+import {type Finding, finding} from '../../../history/findings/finding.ts';
+import {votersOf} from '../experiments/reset.ts';
+import type {Action, ActionLog, GroupAction} from './action-log.ts';
+import {type Interval, steadyGrowth} from './growth.ts';
+import {type Holdings, holdingsOf, raftIndexOf, type Wanted} from './holdings.ts';
+import {canBeRepeated, describe, leave, type Repeated, repeat} from './repetition.ts';
+import {type Examined, type ProcessSite, passLongTime, processesOf, stillRuns} from './site.ts';
+import {suspicionOf} from './suspicions.ts';
+
+/** More than a pool of connections takes, or one of etcd's small histories, such as that of its hashes. Each such interval ends with all timeouts. */
+const MANY = 12;
+/** The repetitions between two readings. The run itself has filled most pools. */
+const INTERVALS = [1, 2, MANY] as const;
+/**
+ * Only what is allocated while it is recorded can be counted, so the first repetition replaces what the caches have.
+ * A process has many small queues that are in no table, such as that of its leases. They are full before the last
+ * interval ends, which only a run with a candidate pays for.
+ */
+const INTERVALS_OF_MEMORY = [1, 1, 2, MANY, MANY, 4 * MANY] as const;
+const ACTIONS_MAX = 6;
+
+interface Trial extends Repeated {
+  readonly processes: readonly Examined[];
+  readonly wanted: Wanted;
+}
+
+/** The package `leasing` keeps a goroutine for each key that it owns, and no other client may delete those keys. */
+const examinedIn = (site: ProcessSite): Examined[] =>
+  processesOf(site).filter(
+    ({subject}) => subject.member !== undefined || site.port.recorder.through?.package !== 'leasing',
+  );
+
+function* suspectedTrial(site: ProcessSite, log: ActionLog): Fiber<Trial | undefined> {
+  const processes = examinedIn(site);
+  const suspected = new Set<Action>();
+  let gauges = false;
+  // The members rightly hold the streams of an intermediary, which has not left.
+  const isSuspect = ({subject}: Examined): boolean => site.intermediary === undefined || subject.member === undefined;
+  for (const process of processes.filter(isSuspect)) {
+    const suspicion = yield* suspicionOf(process, site, log);
+    for (const action of suspicion.actions.filter(canBeRepeated)) suspected.add(action);
+    gauges ||= suspicion.isOfGauge;
+  }
+  const actions = log.actions.filter((action) => suspected.has(action)).slice(-ACTIONS_MAX);
+  return actions.length === 0 ? undefined : {actions, processes, wanted: {gauges, memory: false}};
+}
+
+function memoryTrial(site: ProcessSite, group: GroupAction): Trial {
+  const processes = examinedIn(site).filter(({subject: {member}}) => member === undefined || member === group.member);
+  // A client or proxy would take the requests to another member.
+  const isCutOff =
+    group.measuresMemory === 'cut-off' && site.intermediary === undefined && votersOf(site.members).length > 1;
+  return {actions: [group], isCutOff, processes, wanted: {gauges: true, memory: true}};
+}
+
+/** `drawn` is for a plan that marks no group, and for a run without a suspicion. */
+function* trialsOf(site: ProcessSite, log: ActionLog, drawn: GroupAction | undefined): Fiber<Trial[]> {
+  const suspected = yield* suspectedTrial(site, log);
+  const marked = log.groups.find(({measuresMemory}) => measuresMemory !== undefined);
+  const measured = marked ?? (suspected === undefined ? drawn : undefined);
+  return [measured && memoryTrial(site, measured), suspected].filter((trial) => trial !== undefined);
+}
+
+const intervalsOf = ({wanted}: Trial): readonly number[] => (wanted.memory ? INTERVALS_OF_MEMORY : INTERVALS);
+
+/** One process during a trial. */
+class Subject {
+  readonly process: Examined;
+  private readonly trial: Trial;
+  private readonly readings: Holdings[] = [];
+  private readonly intervals: Interval<string>[] = [];
+  private firstIndex: number | undefined;
+
+  constructor(process: Examined, trial: Trial) {
+    this.process = process;
+    this.trial = trial;
+  }
+
+  /** For each repetition. What only some repetitions add is a pool that fills slowly. */
+  get growth(): ReadonlyMap<string, number> {
+    const total = intervalsOf(this.trial).reduce((sum, count) => sum + count, 0);
+    const passesBound = (key: string, rate: number): boolean =>
+      rate * total > (this.readings.at(-1)?.get(key)?.bound ?? 0);
+    return new Map([...steadyGrowth(this.intervals)].filter(([key, rate]) => rate >= 1 && passesBound(key, rate)));
+  }
+
+  /** Undefined: the bound of its raft log is not known. */
+  *read(site: ProcessSite): Fiber<Holdings | undefined> {
+    const {process, trial} = this;
+    const index = trial.wanted.memory ? yield* raftIndexOf(process, site) : 0;
+    if (index === undefined) return undefined;
+    this.firstIndex ??= index;
+    return yield* holdingsOf(process, site, trial.wanted, index - this.firstIndex);
+  }
+
+  add(holdings: Holdings, repetitions: number): void {
+    const before = this.readings.at(-1);
+    this.readings.push(holdings);
+    if (before === undefined) return;
+    const change = [...holdings].map(([key, {amount}]) => [key, amount - (before.get(key)?.amount ?? 0)] as const);
+    this.intervals.push({repetitions, change: new Map(change)});
+  }
+
+  /** `last`: after all timeouts. Everything that the repetitions have added must still be there. */
+  findings(last: Holdings): Finding[] {
+    const repetitions = this.intervals.reduce((sum, one) => sum + one.repetitions, 0);
+    const leaks = [...this.growth].flatMap(([key, rate]) => {
+      const holding = last.get(key);
+      const kept = (holding?.amount ?? 0) - (this.readings[0]?.get(key)?.amount ?? 0);
+      return holding === undefined || kept < rate * repetitions ? [] : {...holding, rate};
+    });
+    const action = describe(this.trial);
+    return [...groupBy(leaks, ({rule, place}) => `${rule} ${place}`).values()].flatMap(([first, ...others]) => {
+      if (first === undefined) return [];
+      const {rule, place, stack} = first;
+      const count = Math.floor(others.reduce((sum, {rate}) => sum + rate, first.rate));
+      return finding(rule, {...this.process.subject, place, count, action, stack});
+    });
+  }
+}
+
+/** Undefined: the trial could not be completed. */
+function* grownIn(site: ProcessSite, trial: Trial): Fiber<Subject[] | undefined> {
+  const {processes, wanted} = trial;
+  let subjects = processes.map((process) => new Subject(process, trial));
+  const record = (isOn: boolean): void => {
+    for (const {inspection} of processes.filter(stillRuns)) {
+      inspection.notesStacks = true;
+      if (wanted.memory) inspection.heap?.record(isOn);
+    }
+  };
+  for (const [at, count] of [0, ...intervalsOf(trial)].entries()) {
+    for (let done = 0; done < count; done++) if (!(yield* repeat(site, trial, record))) return undefined;
+    if (count >= MANY) yield* passLongTime(site);
+    if (count >= MANY) yield* leave(site);
+    for (const subject of subjects) {
+      if (!stillRuns(subject.process)) continue;
+      const holdings = yield* subject.read(site);
+      if (holdings === undefined) return undefined;
+      subject.add(holdings, count);
+    }
+    subjects = subjects.filter(({process, growth}) => stillRuns(process) && (at === 0 || growth.size > 0));
+    if (subjects.length === 0) break;
+  }
+  return subjects;
+}
+
+function* leaksIn(site: ProcessSite, trial: Trial): Fiber<LeaksResult> {
+  yield* leave(site);
+  const subjects = yield* grownIn(site, trial);
+  if (subjects === undefined || subjects.length === 0) return {findings: [], isComplete: subjects !== undefined};
+  const findings: Finding[] = [];
+  let isComplete = true;
+  const judge = function* (isOfMembers: boolean): Fiber<void> {
+    yield* leave(site);
+    for (const subject of subjects) {
+      const {process} = subject;
+      if (!stillRuns(process) || (process.subject.member !== undefined) !== isOfMembers) continue;
+      const last = yield* subject.read(site);
+      if (last === undefined) isComplete = false;
+      else findings.push(...subject.findings(last));
+    }
+  };
+  yield* judge(false);
+  // What a client or proxy has not given up is no leak of a member.
+  site.intermediary?.takeDown(site.intermediary.name, 'kill');
+  yield* judge(true);
+  return {findings, isComplete};
+}
+
+export interface LeaksResult {
+  readonly findings: readonly Finding[];
+  /** False: a process was left out, its goroutines or its heap cannot be read, or the actions could not be repeated. */
+  readonly isComplete: boolean;
+}
+
+export function* findLeaks(site: ProcessSite, log: ActionLog, drawn: GroupAction | undefined): Fiber<LeaksResult> {
+  yield* leave(site);
+  const all = examinedIn(site);
+  let isComplete =
+    all.length === processesOf(site).length && all.every(({inspection}) => inspection.goroutines() !== undefined);
+  for (const trial of yield* trialsOf(site, log, drawn)) {
+    try {
+      const result = yield* leaksIn(site, trial);
+      isComplete &&= result.isComplete;
+      // The next trial would mostly find the same leak again.
+      if (result.findings.length > 0) return {findings: result.findings, isComplete};
+    } catch (error) {
+      if (!(error instanceof MissingProgram)) throw error;
+      isComplete = false;
+    }
+  }
+  return {findings: [], isComplete};
+}
