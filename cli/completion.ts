@@ -41,9 +41,7 @@ function placesOf(command: Command, path: string): Place[] {
       (argument) => argument.argChoices ?? argumentWords(path, argument.name()),
     ),
     takesFiles: names.some((name) => !['id', 'name', 'shell', 'title'].includes(name)),
-    commands: children.flatMap((child) =>
-      [child.name(), ...child.aliases()].map((name) => ({name, path: pathOf(child), description: child.description()})),
-    ),
+    commands: children.map((child) => ({name: child.name(), path: pathOf(child), description: child.description()})),
     options: help.visibleOptions(command).map((option) => ({
       name: option.long ?? option.flags,
       description: option.description,

@@ -75,7 +75,7 @@ function namedBelow(command: Command): Command & EventEmitter {
   while (root.parent !== null) root = root.parent;
   const {rawArgs} = root as Command & {readonly rawArgs: readonly string[]};
   const below = (parent: Command, word: string): Command =>
-    parent.commands.find((one) => [one.name(), ...one.aliases()].includes(word)) ?? parent;
+    parent.commands.find((one) => one.name() === word) ?? parent;
   return rawArgs.reduce(below, command) as Command & EventEmitter;
 }
 

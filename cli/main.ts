@@ -14,7 +14,7 @@ import {withoutPasswords} from '../commands/campaign/queue/postgres-address.ts';
 import {containerAdvice} from './container-command.ts';
 import {EXIT_ERROR, EXIT_INPUT, EXIT_UNKNOWN} from './exit-code.ts';
 import {failureLines} from './failure.ts';
-import {asTyped} from './options/old-names.ts';
+import {withTypedPath} from './options/typed-path.ts';
 import {userCommand, withoutUserCommand} from './options/user-words.ts';
 import {showBusy} from './output/busy.ts';
 import {makeProgram} from './program.ts';
@@ -36,7 +36,7 @@ function fail(thrown: unknown): void {
   const error = hostLackIn(thrown) ?? thrown;
   if (error instanceof CommanderError) process.exitCode = error.exitCode === 0 ? 0 : EXIT_INPUT;
   else if (error instanceof InputError) {
-    const message = running === undefined ? error.message : asTyped(error.message, running, process.argv);
+    const message = withTypedPath(error.message, running?.opts() ?? {});
     console.error(`etcdsim: ${withProgramName(message)}`);
     if (process.platform === 'darwin' && message.includes(NEEDS_LINUX)) console.error(adviceForMac());
     process.exitCode = EXIT_INPUT;

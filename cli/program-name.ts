@@ -23,7 +23,6 @@ const COMMANDS = [
   'data-dir',
   'disk-faults',
   'known-bugs',
-  'errata',
   'explain',
   'bug-report',
   'diagnose',

@@ -1,12 +1,11 @@
 // cli/program.ts: the tree of commands and options. Each command loads its code when it runs, so that `--help` is quick.
-import {Argument, Command, Help, Option} from 'commander';
+import {Argument, Command, Help} from 'commander';
 import {CODE_VERSION} from '../base/code-version.ts';
 import {SETTING_NAMES} from '../cluster/protocol/generator/setting-names.ts';
 import {DISK_PARTS} from '../commands/fidelity/disk/places.ts';
 import {addCampaign} from './campaign/campaign-program.ts';
 import {addWorker} from './campaign/worker-program.ts';
 import {addCases} from './case/case-program.ts';
-import {addReal} from './compat/real-program.ts';
 import {addDataDir} from './data-dir/data-dir-program.ts';
 import {addDiagnose} from './diagnose/diagnose-program.ts';
 import {skipCommitsWithoutResult} from './exit-code.ts';
@@ -34,20 +33,12 @@ import {addServe} from './serve/serve-program.ts';
 import {addStress} from './stress/stress-program.ts';
 import {addUpgrade} from './upgrade/upgrade-program.ts';
 
-/** Aliases are only for old scripts, and the empty default of a repeatable option is not the real default. */
+/** The empty default of a repeatable option is not the real default. */
 const SHORTER_HELP: Partial<Help> = {
-  subcommandTerm(this: Help, command) {
-    return withoutAlias(Help.prototype.subcommandTerm.call(this, command));
-  },
-  commandUsage(this: Help, command) {
-    return withoutAlias(Help.prototype.commandUsage.call(this, command));
-  },
   optionDescription(this: Help, option) {
     return Help.prototype.optionDescription.call(this, option).replace(' (default: [])', '');
   },
 };
-
-const withoutAlias = (usage: string): string => usage.replace('|errata', '');
 
 /** Sets the exit code from what a command returns. */
 const exits =
@@ -92,7 +83,6 @@ export function makeProgram(): Command {
   addKnownBugs(program, exits);
   addCases(program, exits);
   addDiskFaults(program);
-  addReal(program, exits);
   addCompletion(program);
   addFilesOfRecords(program);
   addPorts(program);
@@ -304,7 +294,7 @@ function addCompare(program: Command): void {
     .option('--release <x.y.z>', 'etcd release to simulate (default: that of the binary)')
     .option('--members <1|3>', 'number of members of each cluster', '1')
     .option('--older <path>', 'an etcd binary of the previous minor release: some sequences start with it and upgrade')
-    .addOption(new Option('--self', 'compare two real clusters, to see what may differ').hideHelp())
+    .addOption(hiddenOption('--self', 'compare two real clusters, to see what may differ'))
     .optionsGroup('Sequences:')
     .option('--seed <n>', 'seed of the sequence (default: random, and printed)')
     .addOption(seedsOption('each is a sequence'))
@@ -322,7 +312,7 @@ function addCompare(program: Command): void {
     .addHelpText('after', '\nExample: etcdsim compare --binary 3.7 --members 3 --seed 7 --ops 500')
     .action(
       exits(async (given) =>
-        (await import('./compare/compare-command.ts')).compareCommand({...given, etcd: given.etcd.at(-1)}),
+        (await import('./compare/compare-command.ts')).compareCommand({...given, realTime: given.realTime.at(-1)}),
       ),
     );
 }

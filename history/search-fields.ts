@@ -1,4 +1,4 @@
-// history/search-fields.ts: the fields that `known-bugs find --json` adds to a run record. Readers drop them, so that its output stays a record.
+// history/search-fields.ts: up to 0.8.0, `known-bugs find --json` added fields to a run record. Readers drop them, so that its stored output opens.
 
 const SEARCH_FIELDS = [
   'id',
@@ -11,8 +11,6 @@ const SEARCH_FIELDS = [
   'seconds',
   'replay',
 ] as const;
-
-export type SearchField = (typeof SEARCH_FIELDS)[number];
 
 /** The document without the fields of a search, if it is the result of one. */
 export function withoutSearchFields(document: object): object {

@@ -64,8 +64,8 @@ export function repeatLine(record: RunRecord, place: CommandPlace): string {
   const hasSeed = isThisVersion(record.codeVersion) && record.plan['served'] === undefined;
   // The record of an experiment is its own plan file, and was made before its folder was known.
   const isOwnPlan = planFileIn(record.overrides ?? [])?.file === RECORD_FILE;
-  const isChangedCase = record.overrides?.some((one) => choiceOf(one).kind === 'case-changes') === true;
-  return hasSeed && !isOwnPlan && !isChangedCase ? reproduceLine(record, place.program) : replayLine(place);
+  const needsRecord = record.overrides?.some((one) => ['case-changes', 'schedule'].includes(choiceOf(one).kind));
+  return hasSeed && !isOwnPlan && needsRecord !== true ? reproduceLine(record, place.program) : replayLine(place);
 }
 
 /** `code`: a version, perhaps with its commit. */
@@ -73,7 +73,10 @@ export const isThisVersion = (code: string): boolean => code.split(' ', 1)[0] ==
 
 /** The options of `run` that give these overrides. Nothing may follow them, because a program takes all words after it. */
 export function optionsFor({overrides = []}: Pick<RunRecord, 'overrides'>): string[] {
-  const choices = overrides.map(choiceOf).filter((choice) => choice.kind !== 'case-changes');
+  // Only a record has these two.
+  const choices = overrides
+    .map(choiceOf)
+    .filter((choice) => choice.kind !== 'case-changes' && choice.kind !== 'schedule');
   const isProgram = ({kind}: Choice): boolean => kind === 'program';
   return [...choices.filter((choice) => !isProgram(choice)), ...choices.filter(isProgram)].map(optionFor);
 }
@@ -94,12 +97,11 @@ function programOptions({file, args, variables, files, replicas, keys = {}, loca
   return [...words, '--', fromHere(file), ...args].map((word) => shellWord(word)).join(' ');
 }
 
-function optionFor(choice: Exclude<Choice, {kind: 'case-changes'}>): string {
+function optionFor(choice: Exclude<Choice, {kind: 'case-changes' | 'schedule'}>): string {
   if (choice.kind === 'plan-file') return `--plan ${shellWord(choice.file)}`;
   if (choice.kind === 'binary') return `--real-time ${shellWord(`${choice.release}=${choice.file}`)}`;
   if (choice.kind === 'build') return `--binary ${shellWord(choice.build.source ?? fromHere(choice.build.file))}`;
   if (choice.kind === 'program') return programOptions(choice.program);
-  if (choice.kind === 'schedule') return `--schedule ${choice.version}`;
   if (choice.kind === 'warnings')
     return [
       ...(choice.fails ? ['--fail-on warning'] : []),

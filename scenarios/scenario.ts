@@ -51,7 +51,7 @@ export interface DrawChoice {
   readonly release?: string | undefined;
   /** Releases in order, as in `--path 3.4.23,3.5.16,3.6.0`. */
   readonly path?: readonly string[] | undefined;
-  /** What the cluster has been through before, as in `--history promoted-learner`. */
+  /** What the cluster has been through before, as in `--cluster-history promoted-learner`. */
   readonly history?: string | undefined;
   /** The seed of the run, for what consecutive runs choose in turn. */
   readonly turn?: number | undefined;

@@ -86,7 +86,7 @@ test.runIf(current.size > 0)('a harmless change passes even as a refactoring, an
   const etcd = join(current.get('3.6.18'), 'etcd');
   const quiet = build('no-metric', withCodeAt(etcd, 'prometheus.(*histogram).Observe', RETURN_NIL));
   const plan = powerCut('3.6.18', {traffic: {clientCount: 2, operationsPerSecond: 20, workloads: {}}});
-  const {code, text} = await campaign('harmless', plan, quiet, etcd, '--same-behaviour');
+  const {code, text} = await campaign('harmless', plan, quiet, etcd, '--fail-on', 'changed-behaviour');
   expect([code, text]).toEqual([
     0,
     expect.stringMatching(/2 passing runs executed your change.* identical on the baseline/),

@@ -74,7 +74,7 @@ export async function campaignCommand(
 ): Promise<number> {
   const {out} = given;
   // Real members that wait for a core or a disk miss their timeouts.
-  const threadCount = parseJobs(given.jobs, given.etcd.length === 0 ? undefined : 1);
+  const threadCount = parseJobs(given.jobs, given.realTime.length === 0 ? undefined : 1);
   const wanted = await wantedCampaign(names, given);
   const tonight = wanted.specFor(undefined);
   const state = publicView(readState(given.state), tonight);

@@ -1,12 +1,11 @@
 // cli/campaign/campaign-program.ts: the command `campaign` and its options.
 
-import {type Command, Option} from 'commander';
+import type {Command} from 'commander';
 import {InputError} from '../../base/input-error.ts';
 import {PLANTS} from '../../cluster/plants.ts';
 import {SEVERITIES} from '../../history/findings/severities.ts';
 import type {Exits} from '../data-dir/data-dir-program.ts';
 import {type AcceptName, addAccept, addFailOn, type FailOnName, OF_CAUSES} from '../options/failure-options.ts';
-import {nameOfOption} from '../options/old-names.ts';
 import {
   addProgramOptions,
   addRealTime,
@@ -94,9 +93,7 @@ function addMerge(campaign: Command, exits: Exits): void {
             !merge.options.some(({long}) => long === one.long),
         );
         if (other !== undefined)
-          throw new InputError(
-            `${nameOfOption(other)} is for the shards; \`campaign merge\` takes it from their folders`,
-          );
+          throw new InputError(`${other.long} is for the shards; \`campaign merge\` takes it from their folders`);
         return (await import('./campaign-merge.ts')).campaignMergeCommand(folders, merge.optsWithGlobals());
       }),
     );
@@ -144,7 +141,6 @@ function addLimits(campaign: Command): void {
       'any text, from which the seeds are derived (default: GITHUB_RUN_ID or CI_PIPELINE_ID, else a new id)',
     )
     .option('--shard <i/n>', "this machine's part of the seeds, as in 3/16")
-    .addOption(new Option('--guided', 'has no effect: every campaign divides its work by weights').hideHelp())
     .option(
       '--stop-after <n>',
       'stop after finding this many root causes that fail the job; without a time limit, 10 unless you say so',

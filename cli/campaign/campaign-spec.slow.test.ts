@@ -16,7 +16,7 @@ import {type SpecArguments, wantedCampaign} from './campaign-spec.ts';
 import {targetsOf} from './campaign-targets.ts';
 
 const wanted = (names: string[], given: Partial<SpecArguments> = {}, env = {}) =>
-  wantedCampaign(names, {release: [], etcd: [], set: [], stopAfter: '10', ...given}, env);
+  wantedCampaign(names, {release: [], realTime: [], set: [], stopAfter: '10', ...given}, env);
 
 test('without arguments: ten minutes of all scenarios, each once before any comes again, on three releases', async () => {
   const {targets, limits} = (await wanted([])).specFor(undefined);
@@ -94,7 +94,7 @@ test.each([
   [{minRuns: 'many'}, '--min-runs many: takes a whole number'],
   [{time: '20'}, '--time 20: takes a duration'],
   [{release: ['3.5,9.9']}, '--release'],
-  [{etcd: ['3.5.16=no-such-file']}, 'no such file or folder'],
+  [{realTime: ['3.5.16=no-such-file']}, 'no such file or folder'],
   [{set: ['nothing=1']}, 'nothing'],
 ])('%j is rejected', async (given, message) => {
   await expect(wanted(['healthy'], given)).rejects.toThrow(message);

@@ -37,7 +37,7 @@ export interface SpecArguments
     WarningsGiven {
   readonly exemptions?: boolean | undefined;
   readonly release: readonly string[];
-  readonly etcd: readonly string[];
+  readonly realTime: readonly string[];
   readonly binary?: readonly string[];
   readonly plant?: string;
   readonly time?: string;
@@ -50,7 +50,7 @@ export interface SpecArguments
   readonly isStateNamed?: boolean;
   readonly minRuns?: string;
   readonly requireAll?: boolean;
-  readonly sameBehaviour?: boolean;
+  readonly failOnChangedBehaviour?: boolean;
   readonly queue?: unknown;
   /** No option: `pull-request` sets it. */
   readonly change?: CampaignSpec['limits']['change'];
@@ -87,19 +87,19 @@ export async function wantedCampaign(
     throw new InputError(
       `--baseline ${given.baseline}: it is the build before a change; add the build after it with --binary PATH`,
     );
-  if (given.sameBehaviour === true && (given.baseline === undefined || given.queue !== undefined))
+  if (given.failOnChangedBehaviour === true && (given.baseline === undefined || given.queue !== undefined))
     throw new InputError(
       '--fail-on changed-behaviour compares each run with the baseline: add --baseline PATH, and use no --queue',
     );
   const namedId = idOf(given, shard, env);
   if (given.plant !== undefined) findPlant(given.plant);
-  if (given.plant !== undefined && given.etcd.length > 0)
+  if (given.plant !== undefined && given.realTime.length > 0)
     throw new InputError('--plant and --real-time cannot be combined: plants are defects of simulated members');
   const secrecy = await secrecyOf(env, given.plant);
   const diff = await givenDiff(given);
-  const binaries = await Promise.all(given.etcd.map(parseBinary).map(checkedBinary));
+  const binaries = await Promise.all(given.realTime.map(parseBinary).map(checkedBinary));
   const {before, chosen, driversMs} = await buildsOf(typed, given);
-  const builds = viewOverride({etcd: given.etcd, builds: chosen});
+  const builds = viewOverride({realTime: given.realTime, builds: chosen});
   const startedMs = performance.now();
   const mayExecute = given.isStateNamed === true || failsOnRegression(given);
   const night = {state: given.state, mayExecute, id: namedId, overrides: builds};
@@ -219,7 +219,7 @@ export function limitsOf({seeds, time = seeds === undefined ? DEFAULT_TIME : und
     ...(stopAfter !== undefined && {stopAfter: count(stopAfter, '--stop-after')}),
     ...(given.minRuns === undefined ? {} : {minRuns: count(given.minRuns, '--min-runs')}),
     ...(given.requireAll === true ? {requireAll: true} : {}),
-    ...(given.sameBehaviour === true ? {sameBehaviour: true} : {}),
+    ...(given.failOnChangedBehaviour === true ? {sameBehaviour: true} : {}),
     ...(given.change === undefined ? {} : {change: given.change}),
   };
 }

@@ -134,7 +134,7 @@ test('--accept does not count listed failures, and a list can have only hashes',
 });
 
 test('npm run upgrades prints each answer when it is finished, and stops at SIGTERM', async () => {
-  const small = '--also=--members 1 --history fresh --use plain';
+  const small = '--also=--members 1 --cluster-history fresh --use plain';
   const {child, until, end} = start(process.execPath, [join(ROOT, 'tools/upgrades.ts'), small], newFolder());
   await until(({stdout}) => stdout.includes('\n'));
   child.kill('SIGTERM');

@@ -22,7 +22,7 @@ const [plan, stateFolder] = [join(root, 'lost.json'), join(root, 'state')];
 const runs: string[] = [];
 
 async function shard(id: string, release: string, index: number): Promise<string> {
-  const given = {id, release: [release], shard: `${index}/4`, etcd: [], set: [], stopAfter: '10'};
+  const given = {id, release: [release], shard: `${index}/4`, realTime: [], set: [], stopAfter: '10'};
   const {specFor, local} = await wantedCampaign([plan], given, {});
   const [spec, out, state] = [specFor(undefined), join(root, id, `${index}`), readState(stateFolder)];
   const night = new CampaignResults({

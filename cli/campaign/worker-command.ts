@@ -24,7 +24,7 @@ import {pauseBusy} from '../output/busy.ts';
 /** The options as commander returns them. */
 export interface WorkerArguments {
   readonly queue: Address;
-  readonly etcd: readonly string[];
+  readonly realTime: readonly string[];
   readonly binary?: readonly string[];
   readonly baseline?: string;
   readonly jobs: string;
@@ -79,10 +79,13 @@ export async function workerCommand(cases: readonly string[], given: WorkerArgum
   }
 }
 
-async function ownFiles(cases: readonly string[], {etcd, binary = [], baseline}: WorkerArguments): Promise<OwnFiles> {
+async function ownFiles(
+  cases: readonly string[],
+  {realTime, binary = [], baseline}: WorkerArguments,
+): Promise<OwnFiles> {
   const [before] = baseline === undefined ? [] : await buildsAt([baseline], '--baseline');
   const builds = Object.values(buildsIn(await useDrivers(await useBinaries(binary))) ?? {});
-  const binaries = await Promise.all(etcd.map(parseBinary).map(({release, path}) => findEtcd(path, release)));
+  const binaries = await Promise.all(realTime.map(parseBinary).map(({release, path}) => findEtcd(path, release)));
   const byHash = (paths: readonly string[]) => new Map(paths.map((path) => [hashOfFile(path), path]));
   return {
     baseline: before && (await useDriver(before[1], {isBaseline: true})),

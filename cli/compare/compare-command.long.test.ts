@@ -6,13 +6,13 @@ import {type CompareGiven, compareCommand} from './compare-command.ts';
 describe('invalid input is rejected in one line', () => {
   test.each<[CompareGiven, string]>([
     [{}, '--real-time is missing'],
-    [{etcd: '/nowhere'}, 'no such file or folder'],
-    [{etcd: '/bin/true', members: '2'}, '--members 2: takes 1 or 3'],
-    [{etcd: '/bin/true', members: '4'}, '--members 4'],
-    [{etcd: '/bin/true', ops: '0'}, '--ops 0'],
-    [{etcd: '/bin/true', seed: 'x'}, '--seed x'],
-    [{etcd: '/bin/true', seed: '1', seeds: '1..2'}, 'not both'],
-    [{etcd: '/bin/true', seed: '1'}, 'does not print a release'],
+    [{realTime: '/nowhere'}, 'no such file or folder'],
+    [{realTime: '/bin/true', members: '2'}, '--members 2: takes 1 or 3'],
+    [{realTime: '/bin/true', members: '4'}, '--members 4'],
+    [{realTime: '/bin/true', ops: '0'}, '--ops 0'],
+    [{realTime: '/bin/true', seed: 'x'}, '--seed x'],
+    [{realTime: '/bin/true', seed: '1', seeds: '1..2'}, 'not both'],
+    [{realTime: '/bin/true', seed: '1'}, 'does not print a release'],
   ])('%o', async (given, reason) => {
     await expect(compareCommand(given)).rejects.toMatchObject({
       name: 'InputError',
@@ -54,7 +54,7 @@ test('--rules --json has every rule that the text has, and no other', async () =
 
 describe.each([...findRealBinaries()])('etcd %s', (_release, path) => {
   test.each(['1', '3'])('%s member(s): equal, and the table says so', async (members) => {
-    const {code, text} = await outputOf({etcd: path, members, seed: '12', ops: '150', shrink: false});
+    const {code, text} = await outputOf({realTime: path, members, seed: '12', ops: '150', shrink: false});
     expect(text).toContain('no difference');
     expect(code).toBe(0);
   });
@@ -64,7 +64,7 @@ const [real34] = [...findRealBinaries()].filter(([release]) => release === '3.4.
 
 describe.skipIf(real34 === undefined)('etcd 3.4.23 against a simulation of another release', () => {
   const path = real34?.[1] ?? '';
-  const given: CompareGiven = {etcd: path, release: '3.5.16', seed: '3', ops: '12'};
+  const given: CompareGiven = {realTime: path, release: '3.5.16', seed: '3', ops: '12'};
 
   test('exit code 1, both answers, and the smallest sequence that shows the difference', async () => {
     const {code, text} = await outputOf(given);

@@ -25,7 +25,7 @@ import {programName} from '../program-name.ts';
 
 /** Options as typed by the user. */
 export interface CompareGiven {
-  readonly etcd?: string;
+  readonly realTime?: string;
   readonly binary?: readonly string[];
   readonly release?: string;
   readonly members?: string;
@@ -96,18 +96,18 @@ export async function compareCommand(given: CompareGiven): Promise<number> {
 }
 
 /** Throws InputError. */
-async function binariesOf({etcd, older, binary = []}: CompareGiven): Promise<Pick<CompareJob, 'etcd' | 'older'>> {
-  if (etcd === undefined && binary.length === 0)
+async function binariesOf({realTime, older, binary = []}: CompareGiven): Promise<Pick<CompareJob, 'etcd' | 'older'>> {
+  if (realTime === undefined && binary.length === 0)
     throw new InputError(
       '--real-time is missing: the path of an etcd binary, or of a folder with one; or give --binary',
     );
-  if (etcd !== undefined && binary.length > 0)
+  if (realTime !== undefined && binary.length > 0)
     throw new InputError(
       '--binary runs members on the virtual clock, and --real-time as ordinary processes; give only one of them',
     );
-  if (etcd !== undefined)
+  if (realTime !== undefined)
     return {
-      etcd: await etcdNamed(etcd),
+      etcd: await etcdNamed(realTime),
       older: older === undefined ? undefined : await findEtcd(older, undefined),
     };
   const builds = Object.entries(
@@ -128,10 +128,10 @@ function etcdNamed(text: string): Promise<EtcdBinary> {
 }
 
 /** The options that name the binaries again. */
-const binaryOptions = ({etcd = '', binary = []}: CompareGiven, release?: string): string =>
+const binaryOptions = ({realTime = '', binary = []}: CompareGiven, release?: string): string =>
   binary.length > 0
     ? binary.map((path) => `--binary ${shellWord(path)}`).join(' ')
-    : `--real-time ${shellWord(release === undefined || !existsSync(etcd) ? etcd : `${release}=${etcd}`)}`;
+    : `--real-time ${shellWord(release === undefined || !existsSync(realTime) ? realTime : `${release}=${realTime}`)}`;
 
 function comparedAtOnce(jobs: readonly CompareJob[], threadCount: number): Promise<Map<number, Comparison>> {
   const progress = new Progress(jobs.length);
@@ -268,7 +268,7 @@ function caseLines(written: WrittenCase, given: CompareGiven): string[] {
       .trimEnd()
       .split('\n')
       .map((line) => `  ${line}`),
-    `run it: ${programName()} run FILE.case.yaml ${binaryOptions(given, release)}${given.etcd === undefined ? '' : ' --compare'}`,
+    `run it: ${programName()} run FILE.case.yaml ${binaryOptions(given, release)}${given.realTime === undefined ? '' : ' --compare'}`,
   ];
 }
 

@@ -50,7 +50,7 @@ const isNew = (key: string): boolean => key !== 'odd' && key !== 'last';
 
 function upgrade(): Promise<number> {
   const dataDir = join(save(saved), 'm1');
-  return upgradeCommand({by: 'in-place', from: ['3.5.16'], to: '3.6', dataDir, config: [], etcd: [], jobs: '1'});
+  return upgradeCommand({by: 'in-place', from: ['3.5.16'], to: '3.6', dataDir, config: [], realTime: [], jobs: '1'});
 }
 
 function recover(): Promise<number> {

@@ -1,9 +1,7 @@
 // cli/known-bugs/known-bugs-find.ts: `etcdsim known-bugs find <id>`: runs the case of a known bug in a release that has it.
 
 import {releaseNamed} from '../../library/file/release-range.ts';
-import {namedCase} from '../../library/file/run-file.ts';
-import {bugId, caseOf, knownBug, newestAffected, newestFailing, reportWithCase} from '../../runs/shipped-cases.ts';
-import {Search} from '../compat/known-bug-fields.ts';
+import {bugId, caseOf, newestAffected, newestFailing, reportWithCase} from '../../runs/shipped-cases.ts';
 import type {RunArguments} from '../run/run-command.ts';
 import {runCommand} from '../run/run-command.ts';
 
@@ -15,8 +13,6 @@ export async function knownBugsFindCommand(
   const report = await reportWithCase(text);
   if (report !== undefined) return runCommand([report.path], {...newestFailing(report), ...given, set: []});
   const id = bugId(text);
-  const path = caseOf(id);
   const release = releaseNamed(given.release ?? newestAffected(id), '--release', 'v2-and-v3');
-  const search = new Search(id, knownBug(id), release, (await namedCase(path)).options);
-  return runCommand([path], {...given, release, search, set: []});
+  return runCommand([caseOf(id)], {...given, release, set: []});
 }

@@ -8,7 +8,6 @@ import type {KnownBug} from '../../scenarios/known-bugs/known-bug.ts';
 import {type Change, releasesOfChange} from '../../server-core/release/ledger/change.ts';
 import {spelledOut} from '../../server-core/release/ledger/release-set.ts';
 import {SIMULATED} from '../../server-core/release/released.ts';
-import {bugFields} from '../compat/known-bug-fields.ts';
 import {EXIT_OK} from '../exit-code.ts';
 import {field} from '../output/field.ts';
 import {programName} from '../program-name.ts';
@@ -42,7 +41,7 @@ export function knownBugsCommand({
 /** A bug as JSON. `partlyExamined` is about the release that the user has named, or else about those with the bug. */
 function documentOf(id: string, bug: KnownBug, release?: string): object {
   const partlyExamined = partlyExaminedOf(release === undefined ? releasesIn(bug.releases, id) : [release]);
-  return {id, ...bug, ...bugFields(id, bug), partlyExamined};
+  return {id, ...bug, partlyExamined};
 }
 
 function releasesText({releases: seen, isOpen, isByDesign, mayBeOlder}: KnownBug): string {

@@ -1,4 +1,4 @@
-// cli/known-bugs/known-bugs-program.ts: `etcdsim known-bugs` (alias `errata`) and its subcommands on the command line.
+// cli/known-bugs/known-bugs-program.ts: `etcdsim known-bugs` and its subcommands on the command line.
 
 import type {Command} from 'commander';
 import type {Exits} from '../data-dir/data-dir-program.ts';
@@ -9,7 +9,6 @@ import {recordArgument} from '../serve/journal-argument.ts';
 export function addKnownBugs(program: Command, exits: Exits): void {
   const knownBugs = program
     .command('known-bugs')
-    .alias('errata')
     .description('list, explain and reproduce the known bugs of etcd')
     .option('--release <x.y.z>', 'list only the bugs of this release')
     .option('--json', 'print one JSON document')
@@ -68,7 +67,6 @@ export function addKnownBugs(program: Command, exits: Exits): void {
     .option('--releases <range>', "releases to run, as in '3.4-3.7' or '3.5.16+' (default: all)")
     .option('--edges', 'only the first and last release of each minor, and those around each change of the result')
     .addOption(jobsOption())
-    .addOption(seedsOption('only in the last release with the bug and the first one without it'))
     .option('--write', 'write the results to docs/track-record.md')
     .option('--json', 'print one JSON document')
     .action(

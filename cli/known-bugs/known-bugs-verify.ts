@@ -10,9 +10,7 @@ import {caseOf, casesOf} from '../../runs/shipped-cases.ts';
 import {ACT_RULES} from '../../scenarios/known-bugs/acts.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {bisectCases, exitCodeOfBisect} from '../case/case-command.ts';
-import {verifyWithSeeds} from '../compat/verify-seeds.ts';
 import {EXIT_OK, EXIT_VIOLATION} from '../exit-code.ts';
-import {parseSeeds} from '../options/values.ts';
 
 /** Options as typed by the user. */
 export interface KnownBugsVerifyGiven {
@@ -20,7 +18,6 @@ export interface KnownBugsVerifyGiven {
   readonly releases?: string;
   readonly edges?: boolean;
   readonly jobs?: string;
-  readonly seeds?: string;
   readonly json?: boolean;
   readonly write?: boolean;
 }
@@ -37,11 +34,6 @@ export async function knownBugsVerifyCommand(texts: readonly string[], given: Kn
     );
   const shown = [...KNOWN_BUGS].filter(([, bug]) => bug.case !== undefined).map(([id]) => id);
   const ids = all ? shown : texts;
-  const seeds = given.seeds === undefined ? undefined : parseSeeds(given.seeds);
-  // The track record has every release, each with the seed of its case.
-  if (seeds !== undefined && write)
-    console.error('etcdsim: --write runs each case with its own seed; --seeds is not used');
-  else if (seeds !== undefined) return exitCodeOfBisect(await verifyWithSeeds(ids, seeds, given));
   const results = await bisectCases(ids.flatMap(casesOf), given, actingBugsOf);
   if (write) {
     const path = fileURLToPath(new URL('docs/track-record.md', ROOT));

@@ -1,35 +1,25 @@
-// The options that say what fails, and the old names of all options.
+// The options that say what fails.
 import {expect, test} from 'vitest';
 import {makeProgram} from '../program.ts';
-import {asTyped} from './old-names.ts';
+import {withTypedPath} from './typed-path.ts';
 
 function parsed(line) {
   const [name, ...words] = line.split(' ');
   const command = makeProgram().commands.find((one) => one.name() === name);
   command.configureOutput({writeErr: () => {}}).parseOptions(words);
   const options = Object.entries(command.opts()).filter(([key]) => !key.endsWith('-text'));
-  return {command, words, options: Object.fromEntries(options)};
+  return Object.fromEntries(options);
 }
 
 test.each([
-  ['run', '--fail-on warning,difference=a,b', '--fail-on-warning --fail-on-difference a,b'],
-  [
-    'run',
-    '--accept warning=a --accept f.txt --accept warning=b',
-    '--ignore-warning a --ignore-warning b --accept f.txt',
-  ],
-  ['run', '--real-time 1=a --real-time 2=b --put k=v', '--etcd 1=a --etcd 2=b --key k=v'],
-  ['campaign', '--fail-on changed-behaviour --fail-on new', '--same-behaviour --fail-on new'],
-  ['serve', '--fail-on warning --accept warning=a', '--fail-on-warning --ignore-warning a'],
-  ['upgrade', '--accept config=a --accept config=b=c', '--harmless a --harmless b=c'],
-  ['recover', '--recovery start', '--use start'],
-])('%s %s is the same as %s', (name, now, before) => {
-  expect(parsed(`${name} ${now}`).options).toEqual(parsed(`${name} ${before}`).options);
-  expect(parsed(`${name} ${now}`).options).not.toEqual(parsed(name).options);
-});
+  ['run --fail-on warning,difference=a,b', {failOnWarning: true, failOnDifference: 'a,b'}],
+  ['run --accept warning=a --accept f.txt --accept warning=b', {acceptedWarnings: ['a', 'b'], accept: 'f.txt'}],
+  ['campaign --fail-on changed-behaviour --fail-on new', {failOnChangedBehaviour: true, failOn: 'new'}],
+  ['upgrade --accept config=a --accept config=b=c', {acceptedConfig: ['a', 'b=c']}],
+])('%s', (line, options) => expect(parsed(line)).toMatchObject(options));
 
 test('the causes and the costs are chosen separately, and a command takes only what it can act on', () => {
-  expect(parsed('pull-request --fail-on undecided,cost').options).toMatchObject({
+  expect(parsed('pull-request --fail-on undecided,cost')).toMatchObject({
     failOn: 'undecided',
     failOnCost: true,
   });
@@ -38,14 +28,10 @@ test('the causes and the costs are chosen separately, and a command takes only w
 });
 
 test.each([
-  ['run --etcd=x', '--real-time x: write it as', '--etcd x: write it as'],
-  ['run --real-time x', '--real-time x: write it as', '--real-time x: write it as'],
-  ['run --ignore-warning x', '--accept warning=x is unknown', '--ignore-warning x is unknown'],
   ['run --from 3.5 --to 3.6', '--path: healthy has none', '--from and --to: healthy has none'],
   ['upgrade --path 3.5,9', '--to: no such release', '--path: no such release'],
 ])('after %s, an error names the option that was typed', (line, message, shown) => {
-  const {command, words} = parsed(line);
-  expect(asTyped(message, command, words)).toBe(shown);
+  expect(withTypedPath(message, parsed(line))).toBe(shown);
 });
 
 test('an option that the help lists takes the same kind of value in every command', () => {

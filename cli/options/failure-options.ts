@@ -1,7 +1,6 @@
 // cli/options/failure-options.ts: `--fail-on` says what fails, and `--accept` names the exceptions. A value means the same in every
 // command, and each command takes the values that it can act on.
 import {type Command, InvalidArgumentError} from 'commander';
-import {oldOption} from './old-names.ts';
 import {optionWithValues} from './options.ts';
 import {collect} from './values.ts';
 
@@ -12,8 +11,6 @@ interface Value {
   /** Where the command finds it. */
   readonly field: string;
   readonly isRepeatable?: true;
-  /** The option of earlier releases. It sets the same field. */
-  readonly old?: string;
 }
 
 const CAUSES = 'failOn';
@@ -54,21 +51,18 @@ const FAIL_ON = {
   behaviour: {
     form: 'changed-behaviour',
     meaning: 'any difference from the baseline in the responses or the stored data, to test a refactoring',
-    field: 'sameBehaviour',
-    old: '--same-behaviour',
+    field: 'failOnChangedBehaviour',
   },
   cost: {form: 'cost', meaning: 'a warning that your build uses more resources than the baseline', field: 'failOnCost'},
   warning: {
     form: 'warning',
     meaning: 'any warning about a likely mistake in the requests of your program',
     field: 'failOnWarning',
-    old: '--fail-on-warning',
   },
   difference: {
     form: 'difference=WHAT',
     meaning: 'the named difference between a binary and the model',
     field: 'failOnDifference',
-    old: '--fail-on-difference <what>',
   },
   notice: {
     form: 'notice',
@@ -114,16 +108,14 @@ const ACCEPT = {
   warning: {
     form: 'warning=RULE',
     meaning: 'warnings of this rule about the requests of your program',
-    field: 'ignoreWarning',
+    field: 'acceptedWarnings',
     isRepeatable: true,
-    old: '--ignore-warning <rule>',
   },
   config: {
     form: 'config=KEY',
     meaning: 'a setting in --config that etcdsim does not understand, and that you have checked yourself',
-    field: 'harmless',
+    field: 'acceptedConfig',
     isRepeatable: true,
-    old: '--harmless <key>',
   },
 } as const satisfies Record<string, Value>;
 
@@ -152,8 +144,6 @@ interface ValuesOption {
   readonly split: (text: string) => readonly string[];
 }
 
-const nameIn = (text: string): string => text.replace(/=.*/s, '');
-
 function addOption(command: Command, {long, purpose, values, split}: ValuesOption): Command {
   const forms = values.map(({form}) => form);
   const meanings = values.map(({form, meaning}) => `${form}: ${meaning}`).join('. ');
@@ -165,13 +155,7 @@ function addOption(command: Command, {long, purpose, values, split}: ValuesOptio
   });
   // Commander stores the text, which must not replace a field.
   option.attributeName = () => `${option.name()}-text`;
-  command.addOption(option);
-  for (const {form, old, isRepeatable} of values) {
-    if (old === undefined) continue;
-    const hidden = oldOption(old, `${long} ${nameIn(form)}`);
-    command.addOption(isRepeatable === true ? hidden.argParser(collect) : hidden);
-  }
-  return command;
+  return command.addOption(option);
 }
 
 function store(command: Command, values: readonly Value[], word: string): void {

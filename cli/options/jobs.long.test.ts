@@ -46,7 +46,7 @@ test('run --guided reports the same growth', () => {
 });
 
 test('upgrade: the same problems, workarounds and number of runs, with a range of seeds', () => {
-  const command = `upgrade --path ${NEWEST_35},${NEWEST_36},3.7.3 --was none --members 1 --use plain --history fresh,restored --seeds 5..5 --json`;
+  const command = `upgrade --path ${NEWEST_35},${NEWEST_36},3.7.3 --was none --members 1 --use plain --cluster-history fresh,restored --seeds 5..5 --json`;
   const {problems, seeds} = JSON.parse(sameWithAnyJobs(command));
   expect([seeds, problems[0].cause.ids, problems[0].cause.ways[0].seed]).toEqual([
     {first: 5, last: 5},

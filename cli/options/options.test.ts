@@ -26,34 +26,9 @@ test('no list of options is longer than 10', () => {
   expect(lists.filter(({count}) => count > 10)).toEqual([]);
 });
 
-test.each([
-  ['run', '--check', 'compare'],
-  ['upgrade', '--compare', 'check'],
-])('%s %s is --%s', (name, option, meant) => {
-  const command = named(name).action(() => {});
-  expect(command.parse([option], {from: 'user'}).opts()[meant]).toBe(true);
-});
-
-test.each([
-  ['upgrade', ['--steps'], ['--plan']],
-  ['upgrade', ['--rehearse'], ['--check']],
-  ['upgrade', ['--cluster-history', 'fresh'], ['--history', 'fresh']],
-  ['run', ['--cluster-history', 'fresh'], ['--history', 'fresh']],
-])('%s %j means the same as %j, which the help omits', (name, words, oldWords) => {
-  const optionsOf = (given) =>
-    named(name)
-      .action(() => {})
-      .parse(given, {from: 'user'})
-      .opts();
-  expect(optionsOf(words)).toEqual(optionsOf(oldWords));
-  expect(optionsOf(words)).not.toEqual(optionsOf([]));
-  expect(helpOf(named(name))).toContain(`  ${words[0]} `);
-  expect(helpOf(named(name))).not.toContain(`  ${oldWords[0]} `);
-});
-
-test('the help omits synonyms, tools for maintenance and empty defaults', () => {
+test('the help omits tools for maintenance and empty defaults', () => {
   const shown = ['run', 'campaign', 'known-bugs'].map((name) => helpOf(named(name)));
-  expect(helpOf(makeProgram()) + shown.join()).not.toMatch(/errata|verify|--twice|--shrink|default: \[\]/);
+  expect(helpOf(makeProgram()) + shown.join()).not.toMatch(/verify|--twice|default: \[\]/);
 });
 
 test('a minor is its newest patch, or that of the binary', () => {

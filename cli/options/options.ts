@@ -4,7 +4,6 @@
 import {type Command, Option} from 'commander';
 import {parseAddress} from '../../commands/campaign/queue/postgres-address.ts';
 import {HISTORY_NAMES} from '../../scenarios/operations/history-names.ts';
-import {addWithOldName, withOldName} from './old-names.ts';
 import {collect} from './values.ts';
 
 const VALUES = new WeakMap<Option, readonly string[]>();
@@ -25,7 +24,7 @@ export function listedOption(flags: string, description: string, values: readonl
 /** The values that the help lists for an option; undefined: it has no list. */
 export const valuesOf = (option: Option): readonly string[] | undefined => VALUES.get(option) ?? option.argChoices;
 
-/** An option for old scripts, or for the maintenance of etcdsim. It works, but the help does not list it. */
+/** An option for the maintenance of etcdsim. It works, but the help does not list it. */
 export const hiddenOption = (flags: string, description: string): Option => new Option(flags, description).hideHelp();
 
 /** `--jobs`; jobs.ts reads its value. `auto`: what that word means for the command. */
@@ -50,10 +49,7 @@ export const pathOptions = (): Option[] => [
     'intermediate releases between --from and --to (default: the newest patch of each minor between)',
   ),
   new Option('--to <release>', 'the release to upgrade to; use it with --from'),
-  ...withOldName(
-    listedOption('--cluster-history <name>', 'what happened to the cluster before the upgrade', HISTORY_NAMES),
-    '--history',
-  ),
+  listedOption('--cluster-history <name>', 'what happened to the cluster before the upgrade', HISTORY_NAMES),
 ];
 
 /** `purpose`: what the command does with it. */
@@ -64,12 +60,10 @@ export const binaryOption = (purpose: string): Option =>
   ).argParser(collect);
 
 /** `--real-time`. Unlike `--binary`, it runs etcd as ordinary processes, so no run can be repeated. */
-export function addRealTime(command: Command, description: string): Command {
-  const option = new Option('--real-time <release=path>', description).argParser(collect).default([]);
-  return addWithOldName(command, option, '--etcd');
-}
+export const addRealTime = (command: Command, description: string): Command =>
+  command.option('--real-time <release=path>', description, collect, []);
 
-/** `--seeds`. What one number means is kept from earlier releases, and differs: see oneSeedNote(). */
+/** `--seeds`. What one number means differs between commands: see oneSeedNote(). */
 export const seedsOption = (rest = ''): Option =>
   new Option('--seeds <a..b>', `use these seeds, as in 1..20${rest === '' ? '' : ` (${rest})`}`);
 
@@ -86,10 +80,8 @@ export function addProgramOptions(command: Command): void {
     .option(
       '--local-ports <a,b,…>',
       'more ports of localhost at which the program reaches m1, m2 and so on, besides 2379',
-    );
-  const put = new Option('--put <key=value>', 'put this key before the program starts; may be repeated');
-  addWithOldName(command, put.argParser(collect), '--key');
-  command
+    )
+    .option('--put <key=value>', 'put this key before the program starts; may be repeated', collect)
     .optionsGroup('TLS for that program:')
     .option('--cert-file <file>', 'the members serve the program with TLS and this certificate, for localhost')
     .option('--key-file <file>', 'the key of that certificate')

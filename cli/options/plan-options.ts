@@ -11,12 +11,12 @@ export interface PlanGiven {
   readonly members?: string | undefined;
   readonly release?: string | undefined;
   readonly path?: string | undefined;
-  readonly history?: string | undefined;
+  readonly clusterHistory?: string | undefined;
   readonly plan?: string | undefined;
   readonly for?: string | undefined;
   readonly exemptions?: boolean | undefined;
   readonly blackBox?: boolean | undefined;
-  readonly etcd?: readonly string[] | undefined;
+  readonly realTime?: readonly string[] | undefined;
   /** What `--binary` has given. */
   readonly builds?: readonly PlanOverride[] | undefined;
   readonly set: readonly string[];
@@ -42,20 +42,20 @@ export function overridesOf(given: PlanGiven): PlanOverride[] {
   }
   overrides.push(...releaseOverride(given.release));
   if (given.path !== undefined) overrides.push({path: 'path', value: given.path});
-  if (given.history !== undefined) overrides.push({path: 'history', value: given.history});
+  if (given.clusterHistory !== undefined) overrides.push({path: 'history', value: given.clusterHistory});
   if (safetyUs !== undefined) overrides.push({path: 'safetyUs', value: safetyUs});
   if (given.exemptions === false) overrides.push(NO_EXEMPTIONS_OVERRIDE);
   return [...overrides, ...viewOverride(given)];
 }
 
 /** The overrides that choose an engine on the virtual clock. Throws InputError. */
-export function viewOverride(given: Pick<PlanGiven, 'blackBox' | 'etcd' | 'builds'>): PlanOverride[] {
-  const {blackBox, etcd = [], builds = []} = given;
-  if (builds.length > 0 && etcd.length > 0)
+export function viewOverride(given: Pick<PlanGiven, 'blackBox' | 'realTime' | 'builds'>): PlanOverride[] {
+  const {blackBox, realTime = [], builds = []} = given;
+  if (builds.length > 0 && realTime.length > 0)
     throw new InputError(
       '--binary runs members on the virtual clock, and --real-time as ordinary processes; give only one of them',
     );
-  if (blackBox === true && etcd.length + builds.length > 0)
+  if (blackBox === true && realTime.length + builds.length > 0)
     throw new InputError('--black-box is for the model; real members are always seen from outside, so remove it');
   return blackBox === true ? [BLACK_BOX_OVERRIDE] : [...builds];
 }

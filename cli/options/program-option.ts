@@ -17,7 +17,7 @@ export interface ProgramGiven extends TlsGiven {
   readonly file?: readonly string[];
   readonly service?: boolean;
   readonly replicas?: string;
-  readonly key?: readonly string[];
+  readonly put?: readonly string[];
   readonly localPorts?: string;
 }
 
@@ -26,7 +26,7 @@ const OPTIONS = {
   file: '--file',
   service: '--service',
   replicas: '--replicas',
-  key: '--put',
+  put: '--put',
   localPorts: '--local-ports',
   certFile: '--cert-file',
   keyFile: '--key-file',
@@ -36,7 +36,7 @@ const PORT_MAX = 65_535;
 
 /** None without a program. Throws InputError. */
 export function programOverrides(given: ProgramGiven): PlanOverride[] {
-  const {command, env = [], file = [], service, replicas = service === true ? '1' : undefined, key, localPorts} = given;
+  const {command, env = [], file = [], service, replicas = service === true ? '1' : undefined, put, localPorts} = given;
   const [, option] = Object.entries(OPTIONS).find(([name]) => given[name as keyof typeof OPTIONS] !== undefined) ?? [];
   if (command === undefined && option === undefined) return [];
   if (command === undefined || command.length === 0)
@@ -57,7 +57,7 @@ export function programOverrides(given: ProgramGiven): PlanOverride[] {
     ...inspected,
     ...(tls && {tls}),
     ...(replicas !== undefined && {replicas: parseCount(replicas, '--replicas', 1, REPLICAS_MAX)}),
-    ...(key !== undefined && {keys: Object.fromEntries(key.map(keyOf))}),
+    ...(put !== undefined && {keys: Object.fromEntries(put.map(keyOf))}),
     ...(localPorts !== undefined && {
       localPorts: localPorts.split(',').map((text) => parseCount(text, '--local-ports', 1, PORT_MAX)),
     }),

@@ -49,7 +49,18 @@ test.each([
   [['run', 'healthy', '--seed', '1', ...SMALL, '--set', 'cluster.release=v3.5.16']],
   [['run', 'healthy', '--seed', '1', ...SMALL, '--set', 'cluster.release="v3.5.16"']],
   [['scenarios', 'show', 'rolling-upgrade', '--path', 'v3.5.16,v3.6.4', '--json']],
-  [['scenarios', 'show', 'rolling-upgrade', '--path', '3.5.16,3.6.4', '--history', 'came-from:v3.4.23', '--json']],
+  [
+    [
+      'scenarios',
+      'show',
+      'rolling-upgrade',
+      '--path',
+      '3.5.16,3.6.4',
+      '--cluster-history',
+      'came-from:v3.4.23',
+      '--json',
+    ],
+  ],
   // This release has the fix, so no time goes into an explanation.
   [['known-bugs', 'find', '18089', '--release', 'v3.5.16']],
   [['data-dir', 'import', 'm1', '--release', 'v3.5.16']],

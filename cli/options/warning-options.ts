@@ -6,12 +6,12 @@ import {checkName} from '../../library/run/names.ts';
 
 export interface WarningsGiven {
   readonly failOnWarning?: boolean;
-  readonly ignoreWarning?: readonly string[];
+  readonly acceptedWarnings?: readonly string[];
 }
 
 /** The names of the rules. Throws InputError. */
-export function ignoredWarnings({ignoreWarning = []}: WarningsGiven): string[] {
-  const names = ignoreWarning.flatMap((text) => text.split(','));
+export function ignoredWarnings({acceptedWarnings = []}: WarningsGiven): string[] {
+  const names = acceptedWarnings.flatMap((text) => text.split(','));
   for (const name of names) checkName(name, WARNING_RULE_NAMES, '--accept warning: there is no rule');
   return names;
 }

@@ -94,7 +94,7 @@ test('npm start finds the bug of the README, and then prints commands for the re
   const small = next.map((line) =>
     line
       .replace(/--seeds \S+/, '--seed 1 --for 5s')
-      .replace(/ upgrade .*/, '$& --members 1 --history fresh --use plain --was none'),
+      .replace(/ upgrade .*/, '$& --members 1 --cluster-history fresh --use plain --was none'),
   );
   expect(small.map((line) => sh(line, {cwd}).status)).toEqual([0, 0]);
 });

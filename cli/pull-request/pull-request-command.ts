@@ -122,8 +122,8 @@ export async function pullRequestCommand(names: readonly string[], given: PullRe
   return code;
 }
 
-function requireBuilds({build, built, binary = [], baseline, etcd}: PullRequestArguments): void {
-  if (etcd.length > 0) throw new InputError('--real-time: builds are compared on the virtual clock; use --binary');
+function requireBuilds({build, built, binary = [], baseline, realTime}: PullRequestArguments): void {
+  if (realTime.length > 0) throw new InputError('--real-time: builds are compared on the virtual clock; use --binary');
   if (build === undefined) {
     if (binary.length === 0 || baseline === undefined)
       throw new InputError(

@@ -131,7 +131,7 @@ test.each(VERSIONS)('the journal of a killed server gives the run that %s made o
 });
 
 test.each([
-  ['0.2.0', '--history fresh --flags=--max-wals=7 --plan'],
+  ['0.2.0', '--cluster-history fresh --flags=--max-wals=7 --steps'],
   ['0.3.0', '--cluster-history fresh --was none --steps'],
   ['0.4.0', '--cluster-history fresh --was none --steps'],
   ['0.6.0', '--cluster-history fresh --was none --steps'],

@@ -57,7 +57,7 @@ test('explain keeps the files of another run, and its command repeats the run th
   writeFileSync(path, readFileSync(at('format-1/failing-run.json')));
   const kept = () => [readFileSync(path, 'utf8'), readFileSync(at('format-2/small.json'), 'utf8')];
   const before = kept();
-  const {status, stdout} = await etcdsim('run', path, '--shrink');
+  const {status, stdout} = await etcdsim('explain', path);
   expect([status, kept()]).toEqual([1, before]);
   const [, folder = '', seed] = /open +(\S+\/power-loss-(\d+)-[0-9a-f]{8})\/index\.html/.exec(stdout) ?? [];
   expect(dirname(folder)).toBe(at('format-2'));

@@ -33,9 +33,9 @@ interface RecoverGiven {
   readonly release?: string;
   readonly binary?: readonly string[];
   readonly rehearse?: boolean;
-  readonly use?: string;
+  readonly recovery?: string;
   readonly without: readonly string[];
-  readonly harmless?: readonly string[];
+  readonly acceptedConfig?: readonly string[];
   readonly out?: string;
   readonly json?: boolean;
 }
@@ -67,7 +67,7 @@ interface Answered {
 }
 
 async function answered(outage: Outage, state: OutageState, given: RecoverGiven): Promise<Answered> {
-  const {answer, chosen, runbook} = await answerOf(outage, state, {wanted: given.use, onProgress: console.error});
+  const {answer, chosen, runbook} = await answerOf(outage, state, {wanted: given.recovery, onProgress: console.error});
   if (given.rehearse !== true || chosen === undefined || outage.build === undefined) return {answer, runbook};
   console.error('real servers execute the steps');
   const rehearsal = await rehearse(outage, chosen, outage.build.file);
@@ -109,7 +109,7 @@ function linesOf(
 }
 
 export async function recoverCommand(paths: readonly string[], given: RecoverGiven): Promise<number> {
-  const configs = readConfigs(given.config, [], {harmless: given.harmless ?? []});
+  const configs = readConfigs(given.config, [], {harmless: given.acceptedConfig ?? []});
   const page = given.out === undefined ? undefined : recoveryPagePath(given.out, paths);
   const program = await programOf(given);
   const read = await readInputs(paths, configs);
@@ -131,7 +131,7 @@ export async function recoverCommand(paths: readonly string[], given: RecoverGiv
     seenReleases,
     logFacts: evidence && logFactsOf(evidence.members),
     without,
-    wanted: given.use,
+    wanted: given.recovery,
     ...program,
   });
   if (outage !== undefined && given.rehearse === true) await requireRehearsal(outage);

@@ -1,8 +1,7 @@
 // cli/recover/recover-program.ts: the command `recover`.
-import {type Command, Option} from 'commander';
+import type {Command} from 'commander';
 import type {Exits} from '../data-dir/data-dir-program.ts';
 import {addAccept} from '../options/failure-options.ts';
-import {addWithOldName} from '../options/old-names.ts';
 import {binaryOption} from '../options/options.ts';
 import {collect} from '../options/values.ts';
 
@@ -24,12 +23,12 @@ export function addRecover(program: Command, exits: Exits): void {
     .option('--without <names>', 'leave out these members, whose machines are gone, as in m2,m3', collect, [])
     .option('--release <x.y.z>', 'release of the members (default: what the logs, the image or the data show)')
     .addOption(binaryOption('try the recoveries with the etcd binary of your members, in place of the model'))
-    .option('--rehearse', 'also execute the steps on real servers, with isolated copies; needs --binary');
-  const recovery = new Option(
-    '--recovery <name>',
-    'print the steps of this recovery; if members have diverged, this chooses whose data to keep',
-  );
-  addAccept(addWithOldName(recover, recovery, '--use'), ['config'])
+    .option('--rehearse', 'also execute the steps on real servers, with isolated copies; needs --binary')
+    .option(
+      '--recovery <name>',
+      'print the steps of this recovery; if members have diverged, this chooses whose data to keep',
+    );
+  addAccept(recover, ['config'])
     .option('--out <file|dir>', 'also write a page (FILE.html, or DIR/recover.html)')
     .option('--json', 'print one JSON document')
     .addHelpText('after', AFTER)

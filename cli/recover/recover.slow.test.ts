@@ -56,7 +56,7 @@ test('an archive can have directories and backups, and the exit code is that of 
     'backup.db': had.backup,
   };
   const {code, text} = await recover(save({'all.zip': zipSync(files)}), ['all.zip'], {
-    use: 'restore-backup.db',
+    recovery: 'restore-backup.db',
     json: true,
   });
   expect([code, JSON.parse(text).verdict]).toEqual([1, 'loses']);
@@ -93,7 +93,7 @@ test.each([
   [['empty'], {}, /no files of etcd; give the folder/],
   [['etcd.log'], {}, /a text file; add the data directories/],
   [['m1', 'other'], {}, /no member in common with .*; give the files of one cluster/],
-  [['m1'], {use: 'luck'}, /^--recovery luck: there is no such recovery; use start, /],
+  [['m1'], {recovery: 'luck'}, /^--recovery luck: there is no such recovery; use start, /],
   [['m1'], {without: ['m9']}, /^--without m9: there is no such member; the members are m1$/],
   [['m1'], {without: ['m1']}, /^--without: no member would be left/],
   [['m1'], {rehearse: true}, /add --binary/],

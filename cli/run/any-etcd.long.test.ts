@@ -163,7 +163,7 @@ describe.runIf(current !== undefined)('a campaign whose builds cannot start ever
 
   test('a hang at the start is a difference that a baseline can decide', () => {
     const folder = broken('hangs', 'etcdserver.NewServer', LOOP);
-    const counted = ['--fail-on-difference', 'start', '--no-explain', '--out', 'hang-out'];
+    const counted = ['--fail-on', 'difference=start', '--no-explain', '--out', 'hang-out'];
     const {status, stdout} = etcdsim('run', 'healthy', ...SHORT, '--seed', '1', '--binary', folder, ...counted);
     expect([status, stdout]).toEqual([1, expect.stringContaining('m1 hangs at its start')]);
     const {stderr} = etcdsim('logs', 'hang-out/healthy-1/run.json', '--binary', current);

@@ -21,7 +21,7 @@ import {Progress} from '../output/progress.ts';
 export interface DiskFaultsGiven {
   readonly release?: string;
   readonly only?: string;
-  readonly etcd: readonly string[];
+  readonly realTime: readonly string[];
   readonly jobs?: string;
   readonly write?: boolean;
 }
@@ -29,7 +29,7 @@ export interface DiskFaultsGiven {
 /** Runs the command: 1 if a real member did something else. */
 export async function diskFaultsCommand(given: DiskFaultsGiven): Promise<number> {
   const {release, only, jobs, write = false} = given;
-  const etcd = given.etcd.at(-1);
+  const etcd = given.realTime.at(-1);
   if (write && only !== undefined) throw new InputError('--write needs the whole table: remove --only');
   const binary = etcd === undefined ? undefined : parseBinary(etcd);
   const simulated =

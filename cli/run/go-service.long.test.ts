@@ -71,7 +71,7 @@ describe.runIf(go !== undefined && binary !== undefined)('a Go program', () => {
   test('replicas get their keys, start again after a kill, and may end by SIGTERM', () => {
     const kill = {kind: 'kill', atUs: 4e6, durationUs: 1e6, target: {who: 'lock-holder'}};
     const plan = ['--set', `faults=${JSON.stringify([kill])}`, '--for', '6s', '--twice'];
-    const {status, record} = run(...ONE, ...plan, '--replicas', '2', '--key', 'a=1', '--', 'candidate/candidate');
+    const {status, record} = run(...ONE, ...plan, '--replicas', '2', '--put', 'a=1', '--', 'candidate/candidate');
     expect([status, record.findings]).toEqual([0, []]);
     expect(record.timeline.filter(({kind}) => kind === 'fault')).toMatchObject([
       {fault: 'kill', members: [expect.stringMatching(/^program-[12]$/)]},

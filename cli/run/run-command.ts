@@ -16,10 +16,10 @@ import {
   binaryOverride,
   buildOverridesIn,
   buildsIn,
+  choiceOf,
   NO_EXEMPTIONS_OVERRIDE,
   planFileIn,
   programIn,
-  scheduleOverride,
 } from '../../history/overrides.ts';
 import type {Repeated, RunRecord} from '../../history/run-record.ts';
 import {releaseNamed} from '../../library/file/release-range.ts';
@@ -38,8 +38,6 @@ import type {Plan} from '../../scenarios/plan/plan.ts';
 import {releasesOf} from '../../scenarios/plan/plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
 import {requireRunnable} from '../../scenarios/runnable.ts';
-import type {Search} from '../compat/known-bug-fields.ts';
-import {defaultsOfSchedule1} from '../compat/schedule-1.ts';
 import {exitCodeOf} from '../exit-code.ts';
 import {useBinaries} from '../options/binary-option.ts';
 import {mayUseDriver, namesSearch, useDrivers} from '../options/driver-option.ts';
@@ -62,7 +60,6 @@ import {
 } from '../options/values.ts';
 import {type WarningsGiven, warningOverrides} from '../options/warning-options.ts';
 import {DEFAULT_OUT} from '../output/default-out.ts';
-import {explainCommand} from '../records/explain.ts';
 import {recordCommand} from '../records/record-command.ts';
 import {repeatAndTell} from '../records/repeat.ts';
 import {replayCommand} from '../records/replay-command.ts';
@@ -78,9 +75,9 @@ export interface RunArguments extends PathGiven, ProgramGiven, WarningsGiven {
   readonly jobs?: string;
   readonly members?: string;
   readonly release?: string;
-  readonly history?: string;
+  readonly clusterHistory?: string;
   readonly plan?: string;
-  readonly etcd?: readonly string[];
+  readonly realTime?: readonly string[];
   readonly binary?: readonly string[];
   /** No option: what `--binary` has given. */
   readonly builds?: readonly PlanOverride[];
@@ -89,9 +86,7 @@ export interface RunArguments extends PathGiven, ProgramGiven, WarningsGiven {
   readonly failOnDifference?: string;
   readonly failOnRace?: string;
   readonly failOnFinding?: string;
-  readonly schedule?: '1' | '2';
   readonly compare?: boolean;
-  readonly shrink?: boolean;
   readonly asCase?: boolean;
   readonly for?: string;
   readonly exemptions?: boolean;
@@ -107,8 +102,6 @@ export interface RunArguments extends PathGiven, ProgramGiven, WarningsGiven {
   readonly guided?: boolean;
   readonly trace?: boolean;
   readonly json?: boolean;
-  /** `known-bugs find`: sees every result, and adds its fields to the JSON document. */
-  readonly search?: Search;
   readonly robustnessReport?: string;
   readonly explain?: boolean;
   /** No option: the run repeats a record, and differs from it. */
@@ -122,21 +115,21 @@ const ONE_SIMULATED_RUN =
 /** Runs and prints; returns the exit code. */
 export async function runCommand(names: readonly string[], typed: RunArguments): Promise<number> {
   const program = programOverrides(typed);
-  const schedule = typed.schedule === '1' ? [scheduleOverride(1)] : [];
   const named = withShippedCases(names);
   const binaries = await useBinaries(typed.binary ?? []);
   const builds = [
     ...(binaries.length > 0 && mayUseDriver(named, typed) ? await useDrivers(binaries) : binaries),
-    ...schedule,
     ...selectionOverrides(typed),
     ...chosenWarnings(typed),
   ];
-  const real = [...(typed.etcd ?? []).map((text) => parseBinary(text).release), ...Object.keys(buildsIn(builds) ?? {})];
+  const real = [
+    ...(typed.realTime ?? []).map((text) => parseBinary(text).release),
+    ...Object.keys(buildsIn(builds) ?? {}),
+  ];
   const untested = namesSearch(named) ? untestedClientLine(builds) : undefined;
   if (untested !== undefined) console.error(untested);
-  const ofSchedule = typed.schedule === '1' ? defaultsOfSchedule1(named, real) : {};
   const release = typed.release === undefined ? {} : {release: parseRelease(typed.release, real, 'v2-and-v3')};
-  return runGiven(named, {...ofSchedule, ...withPath(typed, real), ...release, builds, program});
+  return runGiven(named, {...withPath(typed, real), ...release, builds, program});
 }
 
 function chosenWarnings(typed: RunArguments): PlanOverride[] {
@@ -151,16 +144,14 @@ async function runGiven(names: readonly string[], given: RunArguments): Promise<
   const [file = ''] = names;
   const document = names.length === 1 && isCasePath(file) ? planOrRecord(file) : undefined;
   const isOfCase = document?.kind === 'record' && isCasePlan(document.record.plan);
-  if (given.robustnessReport !== undefined && (isOfCase || (given.compare ?? given.shrink ?? given.asCase) === true))
+  if (given.robustnessReport !== undefined && (isOfCase || (given.compare ?? given.asCase) === true))
     throw new InputError(`--robustness-report ${ONE_SIMULATED_RUN}`);
   if (given.command !== undefined && (isOfCase || (document === undefined && names.some(isCasePath))))
     throw new InputError('a program after -- is for scenarios; a case starts its programs with cluster.exec()');
-  if (given.shrink === true || given.asCase === true) {
+  if (given.asCase === true) {
     if (document?.kind !== 'record')
-      throw new InputError(
-        `--${given.shrink === true ? 'shrink' : 'as-case'} takes a run record: etcdsim run run.json --shrink`,
-      );
-    return given.asCase === true ? recordCommand(document.record, file) : explainCommand(file, given);
+      throw new InputError('--as-case takes a run record: etcdsim run run.json --as-case');
+    return recordCommand(document.record, file);
   }
   if (names.length === 0 && given.plan !== undefined && given.seed !== undefined) {
     // Pages print this form of the command.
@@ -189,17 +180,20 @@ function recordOfPlanFile(file: string): RunRecord | undefined {
 /** Runs the plan of a record. With its seed and without changes, that repeats the recorded run. */
 async function runRecord(recorded: RunRecord, file: string, typed: RunArguments): Promise<number> {
   const {first, last} = rangeOf(typed);
-  const changes = [...overridesOf(typed), ...(typed.etcd ?? []), ...(typed.program ?? [])];
+  const changes = [...overridesOf(typed), ...(typed.realTime ?? []), ...(typed.program ?? [])];
   const isUnchanged = typed.plant === recorded.plant && changes.length === 0;
   // Without other members, the plan runs on the binaries that it was recorded with.
-  const hasMembers = viewOverride(typed).length + (typed.etcd?.length ?? 0) > 0 || typed.release !== undefined;
+  const hasMembers = viewOverride(typed).length + (typed.realTime?.length ?? 0) > 0 || typed.release !== undefined;
   const overrides = repeatingOverrides(recorded);
   const ofRecord = programIn(overrides);
   if (!hasMembers || (ofRecord !== undefined && (typed.program ?? []).length === 0))
     requireSameProcessor(recorded, file);
   // The same holds for its program.
   const program = ofRecord === undefined ? {} : {program: [inPlaceOf(ofRecord, typed.program)]};
-  const given = {...typed, ...program, ...(hasMembers ? {} : {builds: buildOverridesIn(overrides)})};
+  // A seed gives the recorded run only with the recorded order of events.
+  const schedule = first === recorded.seed ? overrides.filter((one) => choiceOf(one).kind === 'schedule') : [];
+  const builds = hasMembers ? [...(typed.builds ?? []), ...schedule] : buildOverridesIn(overrides);
+  const given = {...typed, ...program, builds};
   if (!isUnchanged || first !== recorded.seed || last !== first) return runNamed([], {...given, plan: file});
   const {record, repeated} = await repeatAndTell(recorded, file);
   const {seeds: _, ...rest} = given;
@@ -211,11 +205,11 @@ async function runNamed(names: readonly string[], given: RunArguments): Promise<
   if (names.length > 0 && names.every(isCasePath)) return runCases(names, given);
   const own = given.plan === undefined ? undefined : readPlan(given.plan);
   if (own !== undefined && names.length > 0) throw new InputError('give a scenario or --plan, not both');
-  if (own !== undefined && (given.path ?? given.history) !== undefined)
+  if (own !== undefined && (given.path ?? given.clusterHistory) !== undefined)
     throw new InputError('--path and --cluster-history generate steps, but the steps of --plan are those of its file');
   if (own === undefined && names.length === 0)
     throw new InputError('no scenario given: pass a name (see `etcdsim scenarios`), `all`, or `--plan FILE`');
-  const binaries = (given.etcd ?? []).map(parseBinaryOverride);
+  const binaries = (given.realTime ?? []).map(parseBinaryOverride);
   const chosen = [
     ...(own === undefined ? [] : [own.override]),
     ...overridesOf(given),
@@ -264,7 +258,7 @@ async function runCases(paths: readonly string[], given: RunArguments): Promise<
   for (const option of NOT_FOR_CASES) {
     const value = given[option];
     if (value === undefined || (Array.isArray(value) && value.length === 0)) continue;
-    const name = option === 'history' ? 'cluster-history' : option;
+    const name = option === 'clusterHistory' ? 'cluster-history' : option;
     throw new InputError(`--${name} is for scenarios; a case has its own cluster and steps`);
   }
   const names = (await Promise.all(paths.map((path) => caseNames(path, console.error)))).flat();
@@ -272,7 +266,7 @@ async function runCases(paths: readonly string[], given: RunArguments): Promise<
     ...releaseOverride(given.release),
     ...viewOverride(given),
     ...(given.exemptions === false ? [NO_EXEMPTIONS_OVERRIDE] : []),
-    ...(given.etcd ?? []).map(parseBinaryOverride),
+    ...(given.realTime ?? []).map(parseBinaryOverride),
   ];
   const hasRange = (given.seed ?? given.seeds ?? given.time) !== undefined;
   const own = hasRange ? undefined : (await namedCase(names[0] ?? '')).options.seed;
@@ -310,7 +304,7 @@ async function compareInBothWorlds(
 const NOT_FOR_CASES = [
   'members',
   'path',
-  'history',
+  'clusterHistory',
   'plan',
   'for',
   'set',

@@ -81,9 +81,3 @@ test('many seeds: a failure and the table come before the explanation', async ()
   expect(stderr).toMatch(/^FOUND {2}power-loss seed \d: /m);
   expect(stdout).not.toContain('Minimal reproduction');
 });
-
-test('--schedule 1 repeats a command of 0.3.0, or says that it cannot', () => {
-  const old = ['--seed', '1', '--schedule', '1'];
-  expect(etcdsim('run', 'healthy', '--for', '100ms', ...old).stdout).toContain('etcd 3.6.0');
-  expect(etcdsim('run', 'power-loss', ...old)).toMatchObject({status: 2, stderr: expect.stringContaining('replay')});
-});

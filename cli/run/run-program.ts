@@ -76,15 +76,8 @@ function addCluster(run: Command): void {
 function addFailures(run: Command): void {
   addFailOn(run, ['warning', 'difference', 'race', 'finding']);
   addAccept(run, ['file', 'warning'])
-    .addOption(
-      hiddenOption('--schedule <version>', '1: order the events as etcdsim 0.3.0 did, to repeat its runs').choices([
-        '1',
-        '2',
-      ]),
-    )
     .option('--bisect', 'for `git bisect run`: stop at the first failure; exit with 125 if there is no result')
     .option('--no-explain', 'only list the findings of failed runs; do not search for root causes or shrink')
-    .addOption(hiddenOption('--shrink', 'with a run.json: the same as `etcdsim explain run.json`'))
     .option('--as-case', 'with a run.json: print the run as a YAML case, for a bug report');
 }
 
@@ -108,6 +101,5 @@ function addReal(run: Command): void {
   run.addOption(binaryOption('run this etcd on the virtual clock'));
   addRealTime(run, 'run this etcd in real time; may be repeated, oldest first')
     .option('--black-box', 'observe the model only from outside, as real members are observed')
-    .option('--compare', 'with --real-time: run the steps in the simulation too, and compare what the members report')
-    .addOption(hiddenOption('--check', 'the same as --compare').implies({compare: true}));
+    .option('--compare', 'with --real-time: run the steps in the simulation too, and compare what the members report');
 }

@@ -24,7 +24,6 @@ import {evidenceOfClient} from '../../runs/results/client-evidence.ts';
 import type {RunDetails} from '../../runs/results/tally.ts';
 import {SEARCH} from '../../runs/spec.ts';
 import type {Stopper} from '../../runs/stopper.ts';
-import type {Search} from '../compat/known-bug-fields.ts';
 import {exitCodeOf} from '../exit-code.ts';
 import {DEFAULT_OUT} from '../output/default-out.ts';
 import {programName} from '../program-name.ts';
@@ -41,7 +40,6 @@ export interface SeedOutput {
   readonly junit?: string;
   readonly trace?: boolean;
   readonly json?: boolean;
-  readonly search?: Search;
   readonly robustnessReport?: string;
   /** False: the findings are printed, not explained. */
   readonly explain?: boolean;
@@ -75,7 +73,6 @@ export async function runSeed(run: Omit<RunJob, 'wantRecord' | 'wantPage'>, give
     store,
     onResult: (line, details) => {
       finished = {...details, line};
-      given.search?.add(details.result);
     },
   });
   if (end.invalid !== undefined) throw end.invalid;
@@ -88,7 +85,7 @@ export async function runSeed(run: Omit<RunJob, 'wantRecord' | 'wantPage'>, give
   const written = reportOf(job, result, given.robustnessReport);
   if (given.json === true) {
     const text = result?.record ?? `${JSON.stringify(withoutRecord(job, result, end))}\n`;
-    process.stdout.write(given.search?.withFields(text) ?? text);
+    process.stdout.write(text);
     if (result !== undefined) for (const line of untestedLines) warn(line);
   } else if (result === undefined) {
     console.log(

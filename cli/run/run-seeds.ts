@@ -18,7 +18,6 @@ import {type Growth, GuidedSeeds} from '../../runs/results/guided-seeds.ts';
 import type {FailedRun} from '../../runs/results/tally.ts';
 import {type RunKey, RunOrder} from '../../runs/spec.ts';
 import type {Stopper} from '../../runs/stopper.ts';
-import type {Search} from '../compat/known-bug-fields.ts';
 import {exitCodeOfOutcome, verdictOfOutcome} from '../exit-code.ts';
 import type {SeedRange} from '../options/values.ts';
 import {showsProgress} from '../output/busy.ts';
@@ -58,7 +57,6 @@ export interface SeedsOutput {
   readonly junit?: string;
   readonly digests?: boolean;
   readonly json?: boolean;
-  readonly search?: Search;
   /** False: failures are listed, not explained. */
   readonly explain?: boolean;
 }
@@ -167,7 +165,6 @@ async function makeRuns(runs: SeedsToRun, given: SeedsOutput): Promise<Finished>
         progress.note(failureNote(result));
       }
       guide?.learn(result);
-      given.search?.add(result);
       progress.add(result.verdict !== 'ok' && !results.tally.isSkipped(line));
     },
   }).finally(() => progress.stop());
@@ -222,7 +219,6 @@ function documentOf({results: {tally}, end, guide, digests}: Finished, given: Do
     return {scenario, seed, releases, digest, seconds, eventCount, ...finding, verdict, saved, cause, reproduce};
   };
   return {
-    ...given.search?.fields(),
     verdict: verdictOfOutcome(given.outcome),
     releases: tally.releases,
     seeds: isEndless(range) ? {first: range.first} : range,

@@ -55,15 +55,15 @@ function linesOf({summary, promise, knownProblem}: Scenario): string[] {
 interface ShowOptions extends PathGiven {
   readonly seed?: string;
   readonly json?: boolean;
-  readonly history?: string;
+  readonly clusterHistory?: string;
 }
 
 /** Shows one scenario with the plan of a seed. */
 export function scenarioShowCommand(name: string, given: ShowOptions): number {
-  const {seed = '1', json = false, path, history} = withPath(given);
+  const {seed = '1', json = false, path, clusterHistory} = withPath(given);
   const scenario = findScenario(ALL_SCENARIOS, name);
   const {summary, promise, knownProblem} = scenario;
-  const choice = Object.entries({path, history}).flatMap(([what, value]) =>
+  const choice = Object.entries({path, history: clusterHistory}).flatMap(([what, value]) =>
     value === undefined ? [] : [{path: what, value}],
   );
   const plan = planOf(name, {seed: parseSeed(seed), overrides: choice});

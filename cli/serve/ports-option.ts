@@ -12,10 +12,10 @@ export function addPorts(command: Command): void {
   option.hideHelp(etcd.hidden);
   command.addOption(etcd.helpGroupHeading === undefined ? option : option.helpGroup(etcd.helpGroupHeading));
   command.hook('preAction', () => {
-    const {ports, etcd: binaries = []} = command.opts<{ports?: string; etcd?: string | readonly string[]}>();
+    const {ports, realTime = []} = command.opts<{ports?: string; realTime?: readonly string[]}>();
     if (ports === undefined) return;
     parsePorts(ports, '--ports');
-    if (binaries.length === 0) throw new InputError('--ports is for --real-time: simulated members have no real ports');
+    if (realTime.length === 0) throw new InputError('--ports is for --real-time: simulated members have no real ports');
     process.env[PORTS_VARIABLE] = ports;
   });
 }

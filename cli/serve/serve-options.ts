@@ -115,7 +115,7 @@ export async function setupOf(given: ServeGiven): Promise<ServeSetup> {
       plant,
       accept,
       failOnWarning: given.failOnWarning,
-      ignoreWarnings: given.ignoreWarning && ignoredWarnings(given),
+      ignoreWarnings: given.acceptedWarnings && ignoredWarnings(given),
       directory: Object.keys(ofCase).length === 0 ? undefined : directory,
     }),
   };

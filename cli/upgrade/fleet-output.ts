@@ -70,7 +70,7 @@ function written(judged: Judged, at: number, {given, page}: Output): ClusterOnPa
   }
   const {asked, answer} = judged;
   const document = answerDocument(answer, {...asked.circumstances, gate});
-  const {script, firstStep} = given.plan === true || page !== undefined ? stepsOf(asked, answer, page) : {};
+  const {script, firstStep} = given.steps === true || page !== undefined ? stepsOf(asked, answer, page) : {};
   const answerPath = page && join(dirname(page), 'clusters', fileNameOf(name, at));
   if (answerPath !== undefined) writeText(answerPath, `${upgradeLines(document).join('\n')}\n`);
   const row = {...rowOf(name, answer, document, gate), answerPath, script};
@@ -83,7 +83,7 @@ function closingLines(
   {given, page, cache}: Output,
 ): string[] {
   const {simulatedCount, storedCount} = cache;
-  const wanted = given.plan === true ? clusters.filter(({firstStep}) => firstStep !== undefined) : [];
+  const wanted = given.steps === true ? clusters.filter(({firstStep}) => firstStep !== undefined) : [];
   const scripts = wanted.map(({row: {name, script}, firstStep}) => printable(`  ${name}: ${script ?? firstStep}`));
   const items = clusters.flatMap(({row}) => row.items);
   const canAccept = items.some((item) => counts(item) && !item.isAccepted && item.name !== undefined);

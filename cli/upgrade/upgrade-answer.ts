@@ -19,7 +19,6 @@ import {preventsRuns} from '../../deployment/config/own-release.ts';
 import type {LiveCluster} from '../../deployment/examination/live/read-cluster.ts';
 import {decisiveFlags, type UserFlags} from '../../deployment/steps/flags.ts';
 import {stagesRun} from '../../deployment/steps/walk.ts';
-import {withFormerRestartProblems} from '../compat/restart-problems.ts';
 import {parseJobs} from '../options/jobs.ts';
 import {parseSeedsOrCount, type SeedRange, seedsText} from '../options/values.ts';
 import {type Builds, buildNotes, requireBuilds, withBinaries} from './upgrade-binaries.ts';
@@ -34,11 +33,11 @@ import {searched} from './upgrade-search.ts';
 export interface UpgradeGiven extends QuestionGiven, EndpointsGiven, GateGiven {
   readonly seeds?: string;
   readonly jobs?: string;
-  readonly plan?: boolean;
+  readonly steps?: boolean;
   readonly out?: string;
-  readonly check?: boolean;
+  readonly rehearse?: boolean;
   readonly cost?: string | boolean;
-  readonly etcd: readonly string[];
+  readonly realTime: readonly string[];
   readonly binary?: readonly string[];
   readonly download?: boolean;
   readonly json?: boolean;
@@ -100,14 +99,14 @@ export async function ask(typed: UpgradeGiven, inputs: ClusterInputs): Promise<A
   });
   const {upgrade, allowed, states, way, addedStops, isUpToDate, problems = []} = question;
   const isTried = isUpToDate !== true && needsRuns(states, way) && !problems.some(preventsRuns);
-  if (given.check !== true && given.etcd.length > 0)
+  if (given.rehearse !== true && given.realTime.length > 0)
     throw new InputError('--real-time is for --rehearse, which runs the upgrade on real servers');
   const {members: _members, ...others} = allowed;
   const chosen = given.members === undefined ? others : allowed;
   const circumstances = {
     isReleaseAssumed: given.from === undefined,
     isPastGiven: given.was !== undefined,
-    hasPlan: given.plan ?? false,
+    hasPlan: given.steps ?? false,
     addedStops,
     notes: [
       ...releaseNotes,
@@ -186,7 +185,7 @@ async function triedAnswer(asked: Asked, out: string, remember: Remember): Promi
 
 /** For --json, without the contents of data directories. */
 export function jsonOf(whole: UpgradeAnswer): object {
-  const {upgrade: asked, ...answer} = {...withFormerRestartProblems(whole), steps: stepsIn(whole)};
+  const {upgrade: asked, ...answer} = {...whole, steps: stepsIn(whole)};
   const {data: _data, backup: _backup, facts: _facts, ...upgrade} = asked;
   return {...answer, upgrade};
 }

@@ -74,33 +74,33 @@ function damagedAnswer(dir: DamagedDir, json: boolean): number {
 
 /** `name`: of the cluster, if it has a configuration. */
 async function answered(typed: UpgradeGiven, inputs: ClusterInputs, name: string | undefined): Promise<number> {
-  const etcd = binariesOf(typed.etcd);
+  const etcd = binariesOf(typed.realTime);
   const asked = await ask(typed, inputs);
   const {given, question, seeds, isTried} = asked;
-  const {json = false, plan = false, check = false} = given;
+  const {json = false, steps = false, rehearse = false} = given;
   const requestCount = requestCountOf(given, question.upgrade.now ?? '');
-  if (check && isTried) await requireCheck(question.upgrade, etcd);
+  if (rehearse && isTried) await requireCheck(question.upgrade, etcd);
   const page = given.out === undefined ? undefined : pagePath(given.out);
   const keeper = new Gatekeeper(given);
   await keeper.newerPatchFor(question.upgrade.route.at(-1)?.release ?? '');
   const answer = await answerTo(asked, page === undefined ? DEFAULT_OUT : dirname(page));
   const gate = await keeper.judge(answer, name);
-  const checked = check && isTried ? await checkLines(answer, etcd) : undefined;
+  const checked = rehearse && isTried ? await checkLines(answer, etcd) : undefined;
   const load = requestCount === undefined || !isTried ? undefined : await measureCost(answer, etcd, requestCount);
   const real = checked && load ? {...checked, lines: [...checked.lines, '', ...costLines(load)], load} : checked;
   const circumstances = {...asked.circumstances, gate};
   const document = answerDocument(answer, circumstances);
-  const script = plan || page !== undefined ? writeUpgradeScript(answer, page, directoriesOf(given)) : undefined;
+  const script = steps || page !== undefined ? writeUpgradeScript(answer, page, directoriesOf(given)) : undefined;
   if (json) {
-    const more = {seeds, ...(real && {real}), ...(plan && {plan: planOf(answer)}), script: script?.path, gate};
+    const more = {seeds, ...(real && {real}), ...(steps && {plan: planOf(answer)}), script: script?.path, gate};
     console.log(JSON.stringify({...jsonOf(answer), ...more}, undefined, 2));
   } else {
     const rehearsed = real === undefined ? [] : ['', ...real.lines];
-    const lines = plan
+    const lines = steps
       ? linesWithSteps(answer, document, rehearsed, script)
       : [...upgradeLines(document), ...rehearsed];
     for (const line of lines) console.log(line);
-    if (!plan && script !== undefined) console.log(`\nScript: ${script.path}`);
+    if (!steps && script !== undefined) console.log(`\nScript: ${script.path}`);
   }
   if (page !== undefined) {
     const whole = answerDocument(answer, {...circumstances, hasPlan: true});

@@ -18,16 +18,16 @@ export interface ConfigGiven {
   readonly config?: readonly string[];
   readonly before?: readonly string[];
   readonly flags?: string;
-  readonly check?: boolean;
+  readonly rehearse?: boolean;
   readonly to?: string;
-  readonly harmless?: readonly string[];
+  readonly acceptedConfig?: readonly string[];
 }
 
 /** With --config-file, the other flags have no effect, and --flags is a configuration like the others. */
 export const namesFile = (flags: string): boolean => /(^|\s)--?config-file[=\s]/.test(flags);
 
 /** `builds`: those of --binary, which can come from images. */
-function choicesOf({to, harmless = []}: ConfigGiven, builds: Builds): ConfigChoices {
+function choicesOf({to, acceptedConfig = []}: ConfigGiven, builds: Builds): ConfigChoices {
   const images = builds.flatMap(([release, {file}]) => {
     const facts = readImageFacts(file);
     return facts === undefined ? [] : [[release, facts] as const];
@@ -35,7 +35,7 @@ function choicesOf({to, harmless = []}: ConfigGiven, builds: Builds): ConfigChoi
   return {
     targetImage: to?.includes(':') === true ? to.trim() : undefined,
     images: Object.fromEntries(images),
-    harmless,
+    harmless: acceptedConfig,
   };
 }
 
@@ -80,13 +80,13 @@ export function clustersBefore(given: ConfigGiven, builds: Builds): ConfiguredCl
 export function completeFlags(flags: UserFlags, given: ConfigGiven): UserFlags {
   const token = flags['auth-token'];
   // No user should have to copy a private key for a simulation. Real servers need the files.
-  const withKeys = token === undefined || given.check === true ? {} : {'auth-token': withOwnKeys(token)};
+  const withKeys = token === undefined || given.rehearse === true ? {} : {'auth-token': withOwnKeys(token)};
   return {...flags, ...withKeys, ...ownFlags(given)};
 }
 
 /** The flags of the simulation; those of --flags replace those of --config. `releases` begins with the present one. Throws InputError. */
 export function flagsGiven(
-  {flags: text = '', check = false}: ConfigGiven,
+  {flags: text = '', rehearse = false}: ConfigGiven,
   configs: readonly MemberConfig[],
   releases: readonly string[],
 ): Pick<ConfigFlags, 'flags'> &
@@ -95,7 +95,7 @@ export function flagsGiven(
   requireFlags(releases[0] ?? '', own);
   if (configs.length === 0) return {flags: own};
   const {flags, commandLine, ofMembers} = flagsOfConfigs(configs, releases);
-  const complete = (some: UserFlags): UserFlags => completeFlags(some, {flags: text, check});
+  const complete = (some: UserFlags): UserFlags => completeFlags(some, {flags: text, rehearse});
   const probes = [...new Set(configs.flatMap((config) => config.probes))];
   return {
     flags: complete(flags),

@@ -15,12 +15,12 @@ const REQUESTS = {usual: 50_000, min: 1_000, max: 100_000_000};
 
 /** The number of requests; undefined: no cost is wanted. Throws InputError. */
 export function requestCountOf(
-  given: {readonly cost?: string | boolean; readonly check?: boolean},
+  given: {readonly cost?: string | boolean; readonly rehearse?: boolean},
   now: string,
 ): number | undefined {
   const {cost} = given;
   if (cost === undefined) return undefined;
-  if (given.check !== true) throw new InputError('--cost measures real servers; add --rehearse and --real-time');
+  if (given.rehearse !== true) throw new InputError('--cost measures real servers; add --rehearse and --real-time');
   if (process.platform !== 'linux') throw new InputError('--cost reads /proc, so it needs Linux; run without it');
   if (isV2Only(now)) throw new InputError(`--cost uses the v3 API, which ${now} lacks; run without it`);
   return typeof cost === 'string' ? parseCount(cost, '--cost', REQUESTS.min, REQUESTS.max) : REQUESTS.usual;

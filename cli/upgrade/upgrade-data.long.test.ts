@@ -136,7 +136,7 @@ test.runIf(REAL.has('3.3.25') && REAL.has('3.4.23'))('keys of the v2 API need --
     await member.restart({flags: {'enable-v2': true}});
     expect((await member.http(path)).status).toBe(200);
   });
-  const {status, stdout} = await run('3.3.25', '3.4.23', ['v2'], '--plan');
+  const {status, stdout} = await run('3.3.25', '3.4.23', ['v2'], '--steps');
   expect(status).toBe(1);
   expect(stdout).toMatch(/^NOT SAFE\. Add --enable-v2=true before a member starts with 3\.4\.23/);
   expect((await ask('3.3.25', '3.4.23', ['v2'], '--flags', '--enable-v2=true')).safety).toBe('no-problem-found');

@@ -10,7 +10,7 @@ const OPTIONS = {
   from: '--from',
   was: '--was',
   members: '--members',
-  history: '--cluster-history',
+  clusterHistory: '--cluster-history',
   use: '--use',
   flags: '--flags',
 } as const;

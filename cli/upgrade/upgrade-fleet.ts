@@ -24,7 +24,7 @@ const NAMES_SHOWN = 3;
 
 /** The first of the given options that describes one cluster. */
 export function optionOfOneCluster(given: UpgradeGiven): string | undefined {
-  const {dataDir, walDir, snapshot, endpoints, fetchSnapshot, check: rehearse, cost} = given;
+  const {dataDir, walDir, snapshot, endpoints, fetchSnapshot, rehearse, cost} = given;
   const options = {'data-dir': dataDir, 'wal-dir': walDir, snapshot, endpoints, 'fetch-snapshot': fetchSnapshot};
   return Object.entries({...options, rehearse, cost}).find(([, value]) => value !== undefined)?.[0];
 }

@@ -1,11 +1,9 @@
 // cli/upgrade/upgrade-program.ts: the command `upgrade`.
 import type {Command} from 'commander';
-import {Option} from 'commander';
 import {METHODS, PROPERTIES, SIZES} from '../../deployment/steps/setting.ts';
 import type {Exits} from '../data-dir/data-dir-program.ts';
 import {addAccept, addFailOn} from '../options/failure-options.ts';
-import {withOldName} from '../options/old-names.ts';
-import {addRealTime, binaryOption, hiddenOption, jobsOption, listedOption, seedsOption} from '../options/options.ts';
+import {addRealTime, binaryOption, jobsOption, listedOption, seedsOption} from '../options/options.ts';
 import {collect} from '../options/values.ts';
 
 const DEFAULT_SIZES = 'default: what your inputs show, or else 1, 3 and 5';
@@ -20,7 +18,6 @@ const appended = (more: string, before?: string): string => (before === undefine
 
 export function addUpgrade(program: Command, exits: Exits): void {
   const ways = Object.entries(METHODS).map(([way, what]) => `${way}: ${what}`);
-  const {clusterHistory, oldHistory, steps, oldPlan, rehearse, oldCheck} = renamedOptions();
   const command = program
     .command('upgrade')
     .description('check whether an upgrade or downgrade is safe, by trying it on many simulated clusters')
@@ -45,14 +42,13 @@ export function addUpgrade(program: Command, exits: Exits): void {
         ways.join('; '),
       ).default('in-place'),
     );
-  withEndpointOptions(withClusterOptions(command, [clusterHistory, oldHistory])).optionsGroup('In CI:');
+  withEndpointOptions(withClusterOptions(command)).optionsGroup('In CI:');
   addFailOn(addAccept(command, ['name', 'config']), ['notice', 'newerPatch'])
     .optionsGroup('Runs:')
     .addOption(seedsOption('for each kind of cluster; default: 1..1'))
     .addOption(jobsOption())
     .optionsGroup('Output:')
-    .addOption(steps)
-    .addOption(oldPlan)
+    .option('--steps', 'also write the steps as a script, with health checks and the rollback')
     .option(
       '--out <file|dir>',
       'also write an HTML page with the verdict and the steps (FILE.html, or DIR/upgrade.html and DIR/junit.xml)',
@@ -61,9 +57,10 @@ export function addUpgrade(program: Command, exits: Exits): void {
     .optionsGroup('Real etcd:')
     .addOption(binaryOption('also test real binaries, one for each release; their runs then decide the verdict'))
     .option('--download', 'like --binary, but download the official binary of each release for which you gave none')
-    .addOption(rehearse)
-    .addOption(oldCheck)
-    .addOption(hiddenOption('--compare', 'the same as --rehearse').implies({check: true}));
+    .option(
+      '--rehearse',
+      'also run the upgrade on real servers, with --data-dir on isolated copies; needs --real-time',
+    );
   addRealTime(command, 'the etcd that --rehearse runs in real time; repeat it for each release')
     .option(
       '--cost [requests]',
@@ -73,32 +70,7 @@ export function addUpgrade(program: Command, exits: Exits): void {
     .action(exits(async (given) => (await import('./upgrade-command.ts')).upgradeCommand(given)));
 }
 
-/** In `run`, the old names of these options mean something else. */
-function renamedOptions() {
-  const [clusterHistory, oldHistory] = withOldName(
-    listedOption(
-      '--cluster-history <name,…>',
-      'what has happened to the cluster',
-      PROPERTIES.past,
-      'default: all that are possible',
-    ).argParser(collect),
-    '--history',
-  );
-  const [steps, oldPlan] = withOldName(
-    new Option('--steps', 'also write the steps as a script, with health checks and the rollback'),
-    '--plan',
-  );
-  const [rehearse, oldCheck] = withOldName(
-    new Option(
-      '--rehearse',
-      'also run the upgrade on real servers, with --data-dir on isolated copies; needs --real-time',
-    ),
-    '--check',
-  );
-  return {clusterHistory, oldHistory, steps, oldPlan, rehearse, oldCheck};
-}
-
-const withClusterOptions = (command: Command, [clusterHistory, oldHistory]: readonly [Option, Option]): Command =>
+const withClusterOptions = (command: Command): Command =>
   command
     .optionsGroup('Your cluster:')
     .option(
@@ -130,8 +102,14 @@ const withClusterOptions = (command: Command, [clusterHistory, oldHistory]: read
     .addOption(
       listedOption('--members <n,…>', 'sizes of the cluster', SIZES.toSorted(), DEFAULT_SIZES).argParser(collect),
     )
-    .addOption(clusterHistory)
-    .addOption(oldHistory)
+    .addOption(
+      listedOption(
+        '--cluster-history <name,…>',
+        'what has happened to the cluster',
+        PROPERTIES.past,
+        'default: all that are possible',
+      ).argParser(collect),
+    )
     .addOption(listedOption('--use <name,…>', 'what clients do', PROPERTIES.use, 'default: all').argParser(collect))
     .option('--flags <flags>', "flags of your members, as in '--quota-backend-bytes=8000000000 --pre-vote'", collect);
 

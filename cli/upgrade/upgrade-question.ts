@@ -36,7 +36,7 @@ import {anyReleaseNamed, type ReleasesGiven} from './upgrade-releases.ts';
 
 export interface QuestionGiven extends ReleasesGiven, ConfigGiven, DataGiven {
   readonly by: string;
-  readonly history?: string;
+  readonly clusterHistory?: string;
   readonly use?: string;
 }
 
@@ -193,12 +193,14 @@ function upgradeOf(
     data === undefined || data.snapshot !== undefined
       ? {
           members: size?.counts.map(sizeValueOf) ?? PROPERTIES.members,
-          past: choice('past', given.history, '--cluster-history'),
+          past: choice('past', given.clusterHistory, '--cluster-history'),
           use: choice('use', given.use, '--use'),
         }
       : allowedWith(data);
   if (possibleSettings(upgrade, allowed).length === 0)
-    throw new InputError(`--cluster-history ${given.history}: no cluster that was created on ${path[0]} can have it`);
+    throw new InputError(
+      `--cluster-history ${given.clusterHistory}: no cluster that was created on ${path[0]} can have it`,
+    );
   return {upgrade, allowed, ofMembers};
 }
 
@@ -208,9 +210,11 @@ async function restoreQuestion(
   configs: readonly MemberConfig[],
   live?: LiveCluster,
 ): Promise<Question> {
-  const {from, to, via, was, history, use, dataDir} = given;
+  const {from, to, via, was, clusterHistory, use, dataDir} = given;
   const [unused] =
-    Object.entries({via, was, history, use, 'data-dir': dataDir}).find(([, value]) => value !== undefined) ?? [];
+    Object.entries({via, was, 'cluster-history': clusterHistory, use, 'data-dir': dataDir}).find(
+      ([, value]) => value !== undefined,
+    ) ?? [];
   if (unused !== undefined)
     throw new InputError(`--${unused} has no effect with --by restoring, which starts from --snapshot alone; omit it`);
   if (to === undefined) throw new InputError('--by restoring: add --to with the release of the restored cluster');
@@ -244,8 +248,10 @@ async function restoreQuestion(
 }
 
 /** Throws InputError for options that have no effect with data directories. */
-function refuseWithData({was, members, history, use}: QuestionGiven): void {
-  const named = Object.entries({was, members, history, use}).find(([, value]) => value !== undefined);
+function refuseWithData({was, members, clusterHistory, use}: QuestionGiven): void {
+  const named = Object.entries({was, members, 'cluster-history': clusterHistory, use}).find(
+    ([, value]) => value !== undefined,
+  );
   if (named !== undefined)
     throw new InputError(`--${named[0]} and --data-dir cannot be combined: the directories contain it`);
 }

@@ -33,7 +33,7 @@ test('a copy of a database with an alarm needs two more steps, and the plan has 
     await client.alarm({action: 'activate', memberId: await member.id(), alarm: 'nospace'});
     writeFileSync(file, cluster.driver.snapshot((await member.snapshot()).id).subarray(0, -TRAILER_SIZE));
   });
-  const {safety, recommended, plan, upgrade} = await ask(file, '3.5.33', '--from', '3.5.33', '--plan');
+  const {safety, recommended, plan, upgrade} = await ask(file, '3.5.33', '--from', '3.5.33', '--steps');
   expect([safety, recommended[1]]).toEqual(['not-safe', {release: '3.5.33', skipsHashCheck: true, disarms: true}]);
   expect(plan.join('\n')).toMatch(/restore_file "\$backup" .* --skip-hash-check.*etcdctl alarm disarm.*write_keys/s);
   expect(upgrade.backup).toBeUndefined();

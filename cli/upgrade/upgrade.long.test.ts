@@ -46,7 +46,7 @@ test('the answer starts with the condition, and the exit code says the same', ()
   const bad = upgrade('--from', NEWEST_35, '--to', '3.7.3', ...SMALL);
   expect(bad.status).toBe(1);
   expect(bad.stdout).toMatch(/^NOT SAFE IF the second upgrade follows soon after the first\. /);
-  const good = upgrade('--from', '3.4.45', '--to', NEWEST_35, ...SMALL, '--plan');
+  const good = upgrade('--from', '3.4.45', '--to', NEWEST_35, ...SMALL, '--steps');
   expect(good.status).toBe(0);
   expect(good.stdout).toMatch(/^NO PROBLEM FOUND {2}3\.4\.45 -> 3\.5\.37\n/);
   expect(good.stdout).toContain('Point of no return: the cluster version becomes 3.5');

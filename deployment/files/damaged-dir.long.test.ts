@@ -164,7 +164,7 @@ test('upgrade, import and inspect say the same, with exit code 1', async () => {
   vi.spyOn(console, 'log').mockImplementation((line: string) => void printed.push(line));
   vi.spyOn(console, 'error').mockImplementation((line: string) => void printed.push(line));
   const line = (release: string): string => `${folder}: etcd ${release} will exit with "${NO_DATABASE}"`;
-  expect(await upgradeCommand({dataDir: folder, to: '3.6.14', by: 'in-place', etcd: []})).toBe(1);
+  expect(await upgradeCommand({dataDir: folder, to: '3.6.14', by: 'in-place', realTime: []})).toBe(1);
   expect(printed[0]).toBe(`NOT SAFE. The data directory ${folder} is damaged.`);
   expect(printed).toContain(line('3.6.14'));
   for (const command of [() => dataDirImportCommand([folder], {seed: '1'}), () => dataDirInspectCommand(folder, {})]) {

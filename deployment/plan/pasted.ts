@@ -28,18 +28,16 @@ const blockOf = (heading: string, variables: Variables): PlanLine[] => [
 
 function setUpLines(runbook: Runbook): PlanLine[] {
   const {introduction, variables, members, definitions, hasPassword} = runbook;
-  // Programs that paste the steps of earlier versions take the members in any order, so they only get a warning.
-  const common = 'order' in variables ? {...variables, order: 'any'} : variables;
   const meanings = Object.entries(variables).flatMap(([name, value]) =>
     isPlaceholder(value) && name in MEANINGS ? `${name}= is ${MEANINGS[name]}` : [],
   );
   return [
     ...[...introduction, ...HOW, ...(meanings.length === 0 ? [] : [`Below, ${meanings.join('; ')}.`])].map(prose),
     ...(fitsAnyMember(runbook)
-      ? blockOf("On each member's machine, as root, in a bash that stays open:", common)
+      ? blockOf("On each member's machine, as root, in a bash that stays open:", variables)
       : [
           ...members.flatMap((one) => blockOf(`On ${one.name}:`, {name: word(one.name), ...one.variables})),
-          ...blockOf('On each machine:', common),
+          ...blockOf('On each machine:', variables),
         ]),
     // The question for the password comes last, or the next line would answer it.
     ...[...definitions, ...(hasPassword ? [PASSWORD] : [])].map(shell),

@@ -1,4 +1,4 @@
-// deployment/rehearsal/walk-on-copies.ts: one upgrade (walk.ts) inside the network namespace, as a result of `--check`.
+// deployment/rehearsal/walk-on-copies.ts: one upgrade (walk.ts) inside the network namespace, as a result of `--rehearse`.
 
 import type {MemberData} from '../../cluster/engines/model/simulated-options.ts';
 import {isPortTaken} from '../../cluster/engines/real/free-ports.ts';

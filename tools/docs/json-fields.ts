@@ -10,8 +10,7 @@ const VARIANTS = ['--seeds', '--compare', '--rules'];
 export function jsonFieldsFile(): SourceFile {
   const commands = new Map<string, Entry[]>();
   for (const [line, entries] of readList()) {
-    // `real` is a hidden alias.
-    if (!line.includes('--json') || line.startsWith('real ')) continue;
+    if (!line.includes('--json')) continue;
     const name = nameOf(line.split(' '));
     commands.set(name, [...(commands.get(name) ?? []), ...entries.filter(([owner]) => owner.startsWith('$'))]);
   }
@@ -22,7 +21,7 @@ export function jsonFieldsFile(): SourceFile {
 function nameOf([command = '', ...rest]: readonly string[]): string {
   const variants = rest.filter((word, i) => (i === 0 && SUBCOMMANDS.includes(word)) || VARIANTS.includes(word));
   const isCase = variants.includes('--compare') && rest[0]?.includes('.case.');
-  return [command === 'errata' ? 'known-bugs' : command, ...(isCase ? ['CASE'] : []), ...variants].join(' ');
+  return [command, ...(isCase ? ['CASE'] : []), ...variants].join(' ');
 }
 
 function objectsOf(entries: readonly Entry[]): string | Record<string, Record<string, string>> {

@@ -44,12 +44,10 @@ export function commandEntries(command: Command, path: string): Entry[] {
   ];
   return [
     ...own.map((item): Entry => [path, item]),
-    ...command.commands.flatMap((sub) =>
-      [sub.name(), ...sub.aliases()].flatMap((name): Entry[] => [
-        [path, name],
-        ...commandEntries(sub, `${path} ${name}`),
-      ]),
-    ),
+    ...command.commands.flatMap((sub): Entry[] => [
+      [path, sub.name()],
+      ...commandEntries(sub, `${path} ${sub.name()}`),
+    ]),
   ];
 }
 

@@ -39,7 +39,7 @@ const OUTAGE = [
 export const PROBES: readonly Probe[] = [
   {line: 'scenarios --json', names: 'name'},
   ...lines('scenarios show healthy --json'),
-  ...HISTORIES.map((name) => ({line: `scenarios show rolling-upgrade --path 3.5.16,3.6.14 --history ${name}`})),
+  ...HISTORIES.map((name) => ({line: `scenarios show rolling-upgrade --path 3.5.16,3.6.14 --cluster-history ${name}`})),
   {line: 'known-bugs --json', names: 'id'},
   ...lines(
     'known-bugs show 18667 --json',
@@ -68,8 +68,8 @@ export const PROBES: readonly Probe[] = [
     'data-dir export single/healthy-1/run.json data',
     'data-dir inspect data --json',
     'data-dir import data --json',
-    `${UPGRADE} --to 3.5.33 --members 1 --history fresh --by in-place --plan`,
-    `${UPGRADE} --to 3.6.4 --members 3 --history promoted-learner`,
+    `${UPGRADE} --to 3.5.33 --members 1 --cluster-history fresh --by in-place --steps`,
+    `${UPGRADE} --to 3.6.4 --members 3 --cluster-history promoted-learner`,
     'upgrade --from 3.5.16 --to 3.5.33 --data-dir data --json',
     ...OUTAGE,
     `${SHARD} 1/2 --out shard-1`,
@@ -86,11 +86,9 @@ export const PROBES: readonly Probe[] = [
 
 /** `ETCD/` is the folder with real releases. They follow PROBES. */
 export const REAL_PROBES: readonly Probe[] = lines(
-  'compare --etcd ETCD/3.5.16 --seed 1 --ops 20 --json',
-  'run put.case.yaml --etcd 3.5.16=ETCD/3.5.16 --compare --json',
-  'run --plan plan.json --seed 1 --etcd 3.5.16=ETCD/3.5.16 --compare --json',
-  'real run --plan plan.json --seed 1 --etcd 3.5.16=ETCD/3.5.16 --json',
-  'real rolling-upgrade --members 1 --seed 1 --etcd 3.4.23=ETCD/3.4.23 --etcd 3.5.16=ETCD/3.5.16 --json',
+  'compare --real-time ETCD/3.5.16 --seed 1 --ops 20 --json',
+  'run put.case.yaml --real-time 3.5.16=ETCD/3.5.16 --compare --json',
+  'run --plan plan.json --seed 1 --real-time 3.5.16=ETCD/3.5.16 --compare --json',
 );
 
 /** Their content is in a schema, or has keys and kinds that differ from run to run. */

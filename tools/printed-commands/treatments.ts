@@ -120,12 +120,6 @@ export const ON_MODEL: Readonly<Record<string, Executed>> = {
     prints: /fails +3\.5\.16/,
   },
   'cli/known-bugs/known-bugs-list.ts: known-bugs': FIND_BUG,
-  'cli/compat/known-bug-fields.ts: again --seeds': {
-    report: FIND_BUG,
-    like: /^known-bugs find/,
-    exitCode: EXIT_VIOLATION,
-    prints: /more revisions than clients wrote/,
-  },
   'cli/diagnose/diagnosis.ts: known-bugs': {
     report: "etcdsim diagnose 'membership: too many learner members in cluster'",
     like: /^known-bugs find/,
@@ -236,9 +230,6 @@ export const OTHERS: Readonly<Record<string, Treatment>> = {
   'cli/stress/stress-command.ts: stress --plan': OF_STRESS,
   'reports/reproduce.ts: debug': OF_STRESS,
   'commands/serve/session/served-cluster.ts: replay': {executedBy: 'cli/run/set-up.long.test.ts'},
-  'cli/compat/known-bug-fields.ts: known-bugs --release': {
-    reason: 'it is printed only with --seeds, as `again --seeds`',
-  },
   'cli/stress/stress-command.ts: stress --': {
     reason: 'it needs a build of the user with DWARF; with `go test`, the same `stress --plan` is executed',
   },

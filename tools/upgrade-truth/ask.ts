@@ -8,7 +8,7 @@ import {hasImage} from './config-forms.ts';
 import {type RealMachines, run} from './machines.ts';
 import {minorIn, presentRelease} from './past.ts';
 
-/** The parts of `--json --plan` that the tool reads. */
+/** The parts of `--json --steps` that the tool reads. */
 export interface PrintedAnswer {
   /** Absent: the command rejected its input or failed, and `error` says why. */
   readonly safety?: string;
@@ -60,7 +60,7 @@ export async function ask(
   question: readonly string[],
   guard?: RealMachines['site']['watchdog'],
 ): Promise<PrintedAnswer> {
-  const args = ['upgrade', ...question, '--plan', '--json', '--jobs', '1'];
+  const args = ['upgrade', ...question, '--steps', '--json', '--jobs', '1'];
   const cwd = temporaryFolder();
   const running = run(join(ROOT, 'bin/etcdsim'), args, {cwd, maxBuffer: 64 * 1024 * 1024});
   guard?.guard(running.child);

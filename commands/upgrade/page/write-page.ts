@@ -21,7 +21,7 @@ export function pagePath(out: string, name = 'upgrade.html'): string {
   return path;
 }
 
-/** `real`: what --check has printed. */
+/** `real`: what --rehearse has printed. */
 export async function writePage(
   path: string,
   answer: UpgradeAnswer,

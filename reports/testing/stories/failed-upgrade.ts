@@ -99,7 +99,7 @@ export const failedUpgrade: Story = {
     scenario: 'rolling-upgrade',
     seed: 8,
     releases: [OLD, NEW],
-    command: 'etcdsim run rolling-upgrade --seed 8 --path 3.5.19,3.6.14 --history promoted-learner',
+    command: 'etcdsim run rolling-upgrade --seed 8 --path 3.5.19,3.6.14 --cluster-history promoted-learner',
     codeVersion: '0.2.0 (0f99401)',
     digest: 'c2f3b3041e0cb68f',
   },
