@@ -29,7 +29,7 @@ test('a second campaign is kept out; Ctrl-C is no pass, and the same command con
   const {length} = resultsIn(out);
   expect(code).toBe(3);
   expect(stdout).toMatch(
-    /^1 thread · 10 minutes · id \w+ · stops after 10 causes · etcdsim .*\n\d\d:\d\d {2}self-check: deliberate defect found after 1 run\n/,
+    /^1 thread · 10 minutes · id \w+ · etcdsim .*\n\d\d:\d\d {2}self-check: deliberate defect found after 1 run\n/,
   );
   expect(stdout).toMatch(/\nINTERRUPTED {2}after [\d,]+ runs?; run the same command to continue\n/);
   expect(readFileSync(join(out, 'junit.xml'), 'utf8')).toMatch(/<(error|failure) /);

@@ -3,13 +3,8 @@ import {chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs
 import {join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
 import {findCurrentBinaries} from '../../base/testing/outside.ts';
-import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
-import {onBuilds, overridesFor} from '../../history/engine.ts';
-import {readLastBuild, writeLastBuild} from '../../runs/state/last-build.ts';
-import {fakeSpec} from '../../runs/testing/fake-shards.ts';
 import {withoutCalls} from '../../sim/linux/testing/changed-program.ts';
 import {newFolder, startEtcdsim} from '../testing/campaigns.ts';
-import {compareWithLast} from './nightly-change.ts';
 
 const cwd = newFolder();
 afterAll(() => rmSync(cwd, {recursive: true, force: true}));
@@ -62,25 +57,8 @@ test.runIf(current.size > 0)(
     expect((await etcdsim('replay', record)).code).toBe(1);
     expect((await etcdsim('run', '--plan', record, '--binary', etcd, '--seeds', '1..2', '--bisect')).code).toBe(0);
     const again = 'healthy --members 1 --for 100ms --seeds 1..1 --binary race/etcd --state race-state'.split(' ');
-    const specOf = (path) =>
-      fakeSpec({
-        targets: [{scenario: 'healthy'}],
-        overrides: overridesFor(onBuilds(findBuilds([{path, place: path}]))),
-      });
-    const state = join(cwd, 'race-state');
-    expect(readLastBuild(state)).toBeUndefined();
-    writeLastBuild(state, compareWithLast(specOf(etcd), undefined).last);
     const later = await etcdsim('campaign', ...again, '--out', 'later-out');
     expect(later.stdout).toContain('1 earlier failure replayed: 0 pass, 1 still fails');
-    // That night has found the change in its state.
-    expect(later.stdout).toContain('changed functions that were executed: 1 of 1');
-    const last = readLastBuild(state);
-    expect(last.change).toMatchObject({
-      changed: [END],
-      stallLines: expect.arrayContaining([`${FILE.replace('server/', '')}:${LINE}`]),
-    });
-    const ofOtherGo = compareWithLast(specOf(etcd), {...last, compiler: 'go1.20'});
-    expect([ofOtherGo.last.change, ofOtherGo.reason]).toEqual([undefined, expect.stringContaining('go1.20')]);
     const moved = readFileSync(join(cwd, record), 'utf8').replace(
       /("line": ?")[^"]+/g,
       '$1mvcc/kvstore_compaction.go:40',

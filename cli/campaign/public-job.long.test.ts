@@ -51,8 +51,11 @@ async function night({visibility = '', secret = ''}) {
   await job('package');
   const jobs = [await job('shard', 1), await job('merge')];
   const files = jobs.flatMap(({folder}) => filesIn(folder));
-  const texts = [...jobs.map(({output}) => output), ...files.map((path) => readFileSync(path, 'latin1'))];
-  return {jobs, files, telling: texts.flatMap((text) => TELLING.exec(text)?.[0] ?? [])};
+  const texts = [
+    ...jobs.map(({output}) => ['the log', output]),
+    ...files.map((path) => [path, readFileSync(path, 'latin1')]),
+  ];
+  return {jobs, files, telling: texts.flatMap(([place, text]) => (TELLING.test(text) ? place : []))};
 }
 
 describe.runIf(npm !== undefined)('the nightly template', () => {

@@ -24,7 +24,7 @@ import {causeFilter} from './campaign-filter.ts';
 import {BOTH_BUILDS, link, runList} from './campaign-links.ts';
 import {nightBars} from './campaign-nights.ts';
 import {commandLine, h} from './dom.ts';
-import {issueLink} from './story/header.ts';
+import {issueLink} from './issue-link.ts';
 
 /** So few causes leave room for their details. */
 const UNFOLDED_MAX = 2;

@@ -13,7 +13,7 @@ import type {Story, Variant} from '../../story/story.ts';
 import type {StoryLinks} from '../../story/story-page.ts';
 import {lastLinesTitle, OUTPUT_TITLE, OWN_ASSERTION, WARNING_TITLE} from '../../story/story-text.ts';
 import {commandLine, h} from '../dom.ts';
-import {issueLink} from './header.ts';
+import {issueLink} from '../issue-link.ts';
 import {quotedNodes} from './text.ts';
 
 /** What etcd guarantees, and what to do about a known bug. */

@@ -1,13 +1,14 @@
 // reports/page/story/header.ts: what failed and why, what the case is made of, and the command that runs it again.
 
 import {listedName} from '../../../base/case-path.ts';
-import {bugLabel, counted, grouped, issueNumber} from '../../format.ts';
+import {counted, grouped} from '../../format.ts';
 import {requestText, whereText} from '../../story/lead-text.ts';
 import type {Cause, RunSize, Story} from '../../story/story.ts';
 import {isReduced} from '../../story/story.ts';
 import type {StoryLinks} from '../../story/story-page.ts';
 import {rateText} from '../../story/story-text.ts';
 import {commandLine, h} from '../dom.ts';
+import {issueLink} from '../issue-link.ts';
 import {emphasized, textNodes} from './text.ts';
 
 type Fact = readonly (Node | string)[];
@@ -53,13 +54,6 @@ function causeFact(cause: Cause): Fact {
   if (cause.kind === 'later-release') return [`${possibly}fixed in `, strong(cause.release)];
   if (cause.kind === 'defect') return [`${possibly}deliberate defect `, strong(cause.name)];
   return [`${possibly}known bug `, ...cause.ids.flatMap((id, index) => [index === 0 ? '' : ', ', issueLink(id)])];
-}
-
-/** Ids are issues of etcd, some with a suffix. */
-export function issueLink(id: string): Node {
-  const [number, label = id] = [issueNumber(id), bugLabel(id)];
-  if (number === undefined) return strong(label);
-  return h('a', {href: `https://github.com/etcd-io/etcd/issues/${number}`, rel: 'noreferrer'}, label);
 }
 
 /** 'shrunk in 104 runs: 7 faults → 1, 5 members → 3'; without trials only the size. */
