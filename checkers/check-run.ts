@@ -121,7 +121,7 @@ function checkGeneration(evidence: RunEvidence, stepsMax: number, skipped: Set<L
   };
   const {timeline, finals, initial, applied, compactions, watches = [], calls = [], databaseRooms: rooms} = evidence;
   const operations = withLeaseEnds({...evidence, operations: withSessionWrites(evidence)});
-  const history = {operations, timeline, finals, initial};
+  const history = {operations, timeline, finals, initial, committed: evidence.committed};
   const result =
     applied === undefined ? checkEtcdHistory(history, stepsMax) : checkEtcdHistoryWithLog(history, applied, stepsMax);
   if (applied === undefined) skip('applied-log');

@@ -24,8 +24,8 @@ export function splitByGeneration({earlier = [], ...evidence}: RunEvidence): Run
   const {operations, watches = [], calls, leases, finals, settled, timeline} = evidence;
   const {initial, applied, compactions, authEntries, alarmChanges, leaseCheckpoints, databaseRooms, tokenTtlUs} =
     evidence;
-  const last = {initial, applied, compactions, authEntries, alarmChanges, untilUs: Number.POSITIVE_INFINITY};
-  const states = [...earlier, last];
+  const last = {initial, applied, committed: evidence.committed, compactions, authEntries, alarmChanges};
+  const states = [...earlier, {...last, untilUs: Number.POSITIVE_INFINITY}];
   return states.map(({untilUs, ...state}, i) => {
     const span = {fromUs: states[i - 1]?.untilUs ?? 0, untilUs};
     assert(span.fromUs <= untilUs, 'a generation ends before it begins', span);

@@ -18,7 +18,8 @@ import type {FinalState} from './kv/etcd-history.ts';
 import type {Settled} from './watch/completeness.ts';
 
 /** A generation of the cluster that was followed by another one. */
-export type EarlierEvidence = Omit<EarlierGeneration, 'applied'> & {readonly applied?: readonly KvStep[] | undefined};
+export type EarlierEvidence = Omit<EarlierGeneration, 'applied' | 'committed'> &
+  Pick<RunEvidence, 'applied' | 'committed'>;
 
 /** What a later part of a long history must know of the parts before it (history-parts.ts). */
 export interface EarlierParts {
@@ -52,6 +53,8 @@ export interface RunEvidence {
   readonly earlierParts?: EarlierParts | undefined;
   /** Every write request that changed the store, in log order. */
   readonly applied?: readonly KvStep[] | undefined;
+  /** Only without `applied`: the write requests of the committed log, also those that changed nothing. */
+  readonly committed?: readonly KvStep[] | undefined;
   readonly compactions?: readonly Compaction[] | undefined;
   /** Changes of users, roles and permissions, in log order. */
   readonly authEntries?: readonly AuthEntry[] | undefined;
@@ -91,6 +94,7 @@ export type JudgedRecord = Pick<
   | 'earlier'
   | 'initial'
   | 'applied'
+  | 'committed'
   | 'compactions'
   | 'authEntries'
   | 'alarmChanges'
@@ -107,7 +111,7 @@ export type JudgedRecord = Pick<
 
 /** The evidence in a run record. */
 export function evidenceOf(
-  {earlier, applied, finalStates, ...record}: JudgedRecord,
+  {earlier, applied, committed, finalStates, ...record}: JudgedRecord,
   exemptions: Exemptions = true,
 ): RunEvidence {
   const stepsOf = (writes: readonly AppliedWrite[] | undefined) =>
@@ -115,8 +119,13 @@ export function evidenceOf(
   return {
     ...record,
     withoutExcuses: switchedOff(exemptions),
-    earlier: earlier?.map((generation) => ({...generation, applied: stepsOf(generation.applied)})),
+    earlier: earlier?.map((generation) => ({
+      ...generation,
+      applied: stepsOf(generation.applied),
+      committed: stepsOf(generation.committed),
+    })),
     applied: stepsOf(applied),
+    committed: stepsOf(committed),
     finals: finalStates?.flatMap(({members, ...state}) => members.map((member) => ({member, ...state}))),
   };
 }

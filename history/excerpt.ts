@@ -97,7 +97,8 @@ export class Excerpt {
 
   /** The record with this excerpt in place of its history. What only the checks need is left out. */
   within(record: RunRecord): RunRecord {
-    const {initial: _, applied: __, earlier: ___, finalStates: ____, calls = [], leases = [], ...rest} = record;
+    const {initial: _, applied: __, committed: ___, earlier: ____, finalStates: _____, ...kept} = record;
+    const {calls = [], leases = [], ...rest} = kept;
     const chosen = <T>(all: readonly T[], timeOf: (one: T) => number): T[] => {
       const near = new Set(this.moments.flatMap((atUs) => around(all, timeOf, atUs)));
       return all.filter((one) => near.has(one));

@@ -163,6 +163,7 @@ const storeState = {revision: count, kvs: z.array(keyValue)};
 const generation = {
   initial: optional(z.strictObject(storeState)),
   applied: optional(z.array(z.union([count, kvStep]))),
+  committed: optional(z.array(count)),
   compactions: optional(z.array(z.strictObject({revision: count, atUs: timeUs}))),
   authEntries: optional(z.array(authEntrySchema)),
   alarmChanges: optional(z.array(alarmChangeSchema)),
@@ -257,6 +258,8 @@ export const runRecordSchema = z.strictObject({
   initial: generation.initial,
   /** The write requests that changed the store, in log order, by the id of an operation with that request; absent: not recorded. */
   applied: generation.applied,
+  /** In place of `applied`: the write requests of the committed log in the same form, also those that changed nothing. */
+  committed: generation.committed,
   /** Compactions that took effect, in order; absent: not recorded. */
   compactions: generation.compactions,
   /** Changes of users, roles and permissions in the log, in order; absent: there were none, or they were not recorded. */
@@ -337,6 +340,7 @@ export interface StoreState {
 export interface Generation {
   readonly initial?: StoreState | undefined;
   readonly applied?: readonly AppliedWrite[] | undefined;
+  readonly committed?: readonly number[] | undefined;
   readonly compactions?: readonly Compaction[] | undefined;
   readonly authEntries?: readonly AuthEntry[] | undefined;
   readonly alarmChanges?: readonly AlarmChange[] | undefined;
@@ -361,6 +365,7 @@ type Declared =
   | 'earlier'
   | 'initial'
   | 'applied'
+  | 'committed'
   | 'compactions'
   | 'authEntries'
   | 'alarmChanges'
@@ -376,6 +381,7 @@ export type RunRecord = Readonly<Omit<Parsed, Declared>> & {
   readonly earlier?: readonly EarlierGeneration[] | undefined;
   readonly initial?: StoreState | undefined;
   readonly applied?: readonly AppliedWrite[] | undefined;
+  readonly committed?: readonly number[] | undefined;
   readonly compactions?: readonly Compaction[] | undefined;
   readonly authEntries?: readonly AuthEntry[] | undefined;
   readonly alarmChanges?: readonly AlarmChange[] | undefined;

@@ -32,6 +32,7 @@ export interface EtcdHistory {
   readonly finals?: readonly FinalState[] | undefined;
   /** The store before the first operation; default: empty, at revision 1. */
   readonly initial?: SweepOptions['initial'];
+  readonly committed?: SweepOptions['committed'];
 }
 
 /** An order of the operations that explains all responses. */
@@ -69,7 +70,7 @@ export function checkEtcdHistoryWithLog(
   // The log decides only about writes without a response.
   if (!history.operations.some(isOpenWrite)) return checkEtcdHistory(history, stepsMax);
   const completed = narrowByPersistedOrder(history.operations, persisted, history.initial);
-  if (completed === undefined) return withoutLog(STEPS_WITHOUT_LOG);
+  if (completed === undefined) return checkEtcdHistory({...history, committed: persisted}, stepsMax);
   const narrowed = checkEtcdHistory({...history, operations: completed}, stepsMax);
   if (narrowed.verdict === 'ok' && completed.length % SELF_TEST_ONE_IN !== 0) return {...narrowed, completed};
   const alone = withoutLog(narrowed.verdict === 'ok' ? STEPS_OF_SELF_TEST : STEPS_WITHOUT_LOG);
@@ -84,13 +85,13 @@ function disagreement({findings, steps}: EtcdHistoryResult): EtcdHistoryResult {
 
 /** Checks a finished history. Each broken guarantee gives one finding, with the operations that show it. */
 export function checkEtcdHistory(history: EtcdHistory, stepsMax: number = SWEEP_STEPS_MAX_DEFAULT): EtcdHistoryResult {
-  const {operations, timeline = [], finals = [], initial} = history;
+  const {operations, timeline = [], finals = [], initial, committed} = history;
   const findings: Finding[] = [];
   let steps = 0;
   let order: ExplainingOrder | undefined;
   const sweep = (extra: readonly FinalState[], withSerializable: boolean): SweepResult => {
     const all = extra.length === 0 ? operations : [...operations, ...finalReads(operations, extra)];
-    const result = checkByRevision(all, {stepsMax, withSerializable, initial});
+    const result = checkByRevision(all, {stepsMax, withSerializable, initial, committed});
     steps += result.steps;
     if (result.kind === 'ok') order ??= result;
     return result;

@@ -54,15 +54,19 @@ export function findCandidates(context: HoleContext, offset: number): Candidates
 }
 
 /**
- * The candidates worth trying, best first, one of each kind of twins. Best is what makes something known to be missing,
- * earliest due first (for single jobs with due times no other order succeeds where this one fails); then what is never
- * seen again.
+ * The candidates worth trying, best first, one of each kind of twins. Best is `logged`, which the log has next. Then comes
+ * what makes something known to be missing, earliest due first (for single jobs with due times no other order succeeds
+ * where this one fails); then what is never seen again.
  */
-export function rankCandidates({evidence, store}: HoleContext, fitting: readonly Candidate[]): Candidate[] {
+export function rankCandidates(
+  {evidence, store}: HoleContext,
+  fitting: readonly Candidate[],
+  logged?: Candidate,
+): Candidate[] {
   const revision = store.revision + 1;
   const twins = new Set<string>();
   const ranked: {readonly candidate: Candidate; readonly due: number}[] = [];
-  for (const candidate of fitting) {
+  for (const candidate of new Set(logged === undefined ? fitting : [logged, ...fitting])) {
     const twin = evidence.twinKey(candidate.operation);
     if (twin !== undefined && twins.has(twin)) continue;
     if (twin !== undefined) twins.add(twin);
@@ -73,7 +77,7 @@ export function rankCandidates({evidence, store}: HoleContext, fitting: readonly
       if (evidence.isSeenFrom(key, revision)) isSeen = true;
     }
     if (due === Number.POSITIVE_INFINITY) due = isSeen ? Number.MAX_VALUE : Number.MAX_SAFE_INTEGER;
-    ranked.push({candidate, due});
+    ranked.push({candidate, due: candidate === logged ? 0 : due});
   }
   ranked.sort((a, b) => a.due - b.due); // stable: equal ones stay in order of calls
   return ranked.map(({candidate}) => candidate);

@@ -5,6 +5,7 @@
 // at the last place where the store was certain.
 // Guarantee: ok means that an order explains every response; violation, that none exists; unknown, that the budget was spent. checkCalls
 // with etcdModel gives the same verdict whenever it finishes, but needs much longer.
+
 import {assert} from '../../base/assert.ts';
 import type {ByteString} from '../../base/byte-string.ts';
 import type {KeyValue, KvResponse, KvStep, Operation} from '../../history/operation.ts';
@@ -16,6 +17,7 @@ import {searchPartition} from '../porcupine/search.ts';
 import {Choices} from './choices.ts';
 import {Evidence, forEachPut} from './evidence.ts';
 import {areTwins, findCandidates, mayClaim, rankCandidates} from './holes.ts';
+import {LogOrder} from './log-order.ts';
 import {type Answered, buildIndex, type RevisionIndex, type Violation} from './revision-index.ts';
 import {Taint} from './taint.ts';
 import {wrongComparisons} from './wrong-comparison.ts';
@@ -27,6 +29,8 @@ export interface SweepOptions {
   readonly withSerializable?: boolean | undefined;
   /** The store before the first operation; default: fresh, at revision 1. */
   readonly initial?: {readonly revision: number; readonly kvs: readonly KeyValue[]} | undefined;
+  /** The write requests of the committed log, if it is not known which of them took effect. */
+  readonly committed?: readonly KvStep[] | undefined;
 }
 
 export type SweepResult =
@@ -56,7 +60,7 @@ export function checkByRevision(operations: readonly Operation[], options: Sweep
   if ('violation' in built) return {kind: 'violation', steps: 0, violation: built.violation};
   const keys = new Set<ByteString>();
   for (const {request} of operations) forEachPut(request, ({key}) => keys.add(key));
-  return new Sweep(built.index, new ReplayStore(keys, initial?.revision, initial?.kvs), options.stepsMax).run();
+  return new Sweep(built.index, new ReplayStore(keys, initial?.revision, initial?.kvs), options).run();
 }
 
 /** Other choices are tried with this part of the steps at most; the search, which can also prove a violation, has the rest. */
@@ -82,6 +86,7 @@ class Sweep {
   private readonly stepsMax: number;
   private readonly taint = new Taint();
   private readonly choices: Choices;
+  private readonly log: LogOrder | undefined;
   private knownEvidence: Evidence | undefined;
   /** Offsets of unanswered writes that fill a hole in every order. */
   private readonly certain = new Map<Operation, number>();
@@ -96,11 +101,12 @@ class Sweep {
   /** The last offset after which the store was certain. */
   private cleanOffset = 0;
 
-  constructor(index: RevisionIndex, store: ReplayStore, stepsMax: number) {
+  constructor(index: RevisionIndex, store: ReplayStore, {stepsMax, committed}: SweepOptions) {
     this.index = index;
     this.store = store;
     this.stepsMax = stepsMax;
     this.choices = new Choices(store.keys);
+    this.log = committed && new LogOrder(committed);
   }
 
   run(): SweepResult {
@@ -161,8 +167,10 @@ class Sweep {
 
   private visitWrite(offset: number): Misfit | undefined {
     const place = this.index.writeAt[offset] as number;
-    if (place >= 0) return this.verify(this.index.answered[place] as Answered);
-    return offset === 0 ? undefined : this.fillHole(offset);
+    if (place < 0) return offset === 0 ? undefined : this.fillHole(offset);
+    const write = this.index.answered[place] as Answered;
+    this.log?.advance(offset, [write]);
+    return this.verify(write);
   }
 
   private visitReads(offset: number): Misfit | undefined {
@@ -223,6 +231,7 @@ class Sweep {
         },
       };
     }
+    const logged = this.log?.advance(offset, fitting);
     if (elsewhere.length === 0 && (fitting.length === 1 || areTwins(evidence, fitting))) {
       certain.set(first.operation, offset);
       if (fitting.length > 1) for (const {key} of first.changes) this.keysOfTwins.add(key);
@@ -234,7 +243,7 @@ class Sweep {
     if (this.firstChoice === 0) this.firstChoice = offset;
     for (const {operation} of fitting) taint.add(operation.request, store.keys);
     for (const operation of elsewhere) taint.add(operation.request, store.keys);
-    const ranked = rankCandidates(context, fitting);
+    const ranked = rankCandidates(context, fitting, logged);
     const [chosen = first] = ranked;
     this.choices.push(offset, ranked, taint.save());
     this.apply(chosen.operation, chosen.changes, offset);

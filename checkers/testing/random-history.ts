@@ -2,8 +2,10 @@
 // operation gets a call, a moment of effect and a return. Effects happen in order of their moments on the model of the
 // store, which determines the responses. Unanswered operations take effect late, or never. Deterministic in the seed.
 // Injected errors (corruptHistory) may or may not break linearizability: only a checker can decide.
+
 import {Random, type Ratio} from '../../base/random.ts';
 import type {Compare, KeyValue, KvRequest, KvResponse, KvStep, Operation, Outcome} from '../../history/operation.ts';
+import {isReadOnly} from '../../history/operation.ts';
 import {evaluate} from '../models/etcd-kv.ts';
 import type {KvSnapshot} from '../models/range-answer.ts';
 import {ReplayStore} from '../models/replay-store.ts';
@@ -34,7 +36,11 @@ interface Draft {
 }
 
 /** A linearizable history, in order of ids. */
-export function randomHistory(options: HistoryOptions): Operation[] {
+export const randomHistory = (options: HistoryOptions): Operation[] => randomRun(options).operations;
+
+/** `committed`: the write requests in the order of the log, also those that changed nothing. */
+export function randomRun(options: HistoryOptions): {operations: Operation[]; committed: KvStep[]} {
+  const committed: KvStep[] = [];
   const random = Random.fromSeed(options.seed).stream('history');
   const drafts = drawTimes(options, random);
   const keys = Array.from({length: options.keyCount}, (_, i) => `k${i}`);
@@ -47,6 +53,7 @@ export function randomHistory(options: HistoryOptions): Operation[] {
     const view = isOld ? (store.at(Math.max(1, store.revision - random.below(4))) ?? store) : store;
     const effect = fate === 'never' ? undefined : evaluate(view, request);
     if (effect !== undefined && effect.changes.length > 0) store.append(effect.changes);
+    if (!isReadOnly(request) && fate !== 'never') committed.push(request);
     let outcome: Outcome;
     if (fate !== 'ok') {
       outcome = returnUs === undefined ? {kind: 'open'} : {kind: 'error', error: 'timeout', effect: 'unknown'};
@@ -60,7 +67,7 @@ export function randomHistory(options: HistoryOptions): Operation[] {
     }
     operations[id] = {id, client, request, callUs, returnUs, outcome};
   }
-  return operations.filter((operation) => operation !== undefined);
+  return {operations: operations.filter((operation) => operation !== undefined), committed};
 }
 
 function drawTimes({clientCount, operationCount, unknown}: HistoryOptions, random: Random): Draft[] {

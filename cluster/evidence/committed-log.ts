@@ -35,6 +35,11 @@ export class CommittedLog {
     return this.byIndex.get(index);
   }
 
+  /** In their order, also those after a gap. */
+  get seenEntries(): Entry[] {
+    return [...this.byIndex.values()].sort((a, b) => a.index - b.index);
+  }
+
   /** Has every committed entry after this one been seen? */
   hasAllAfter(index: number): boolean {
     for (let next = index + 1; next <= this.commit; next++) if (!this.byIndex.has(next)) return false;

@@ -14,6 +14,8 @@ export interface LoggedGeneration {
   readonly initial: StoreState | undefined;
   /** Every write request that changed the store, in log order; undefined: not known. */
   readonly writes: readonly KvStep[] | undefined;
+  /** In place of `writes`: all write requests of the committed log. */
+  readonly committed?: readonly KvStep[] | undefined;
   /** Undefined: not known. */
   readonly compactions: readonly Compaction[] | undefined;
   readonly authEntries: readonly AuthEntry[];
@@ -51,7 +53,7 @@ export function recordEnd({
 }
 
 function recordGeneration(
-  {initial, writes, compactions, authEntries, alarmChanges}: LoggedGeneration,
+  {initial, writes, committed, compactions, authEntries, alarmChanges}: LoggedGeneration,
   operations: readonly Operation[],
 ): Generation {
   // A store is created empty, at revision 1.
@@ -59,6 +61,7 @@ function recordGeneration(
   return {
     ...(isNew ? {} : {initial}),
     ...(writes === undefined ? {} : {applied: toAppliedWrites(writes, operations)}),
+    ...(committed && {committed: toAppliedWrites(committed, operations).filter((id) => typeof id === 'number')}),
     ...(compactions === undefined ? {} : {compactions}),
     ...(authEntries.length === 0 ? {} : {authEntries}),
     ...(alarmChanges.length === 0 ? {} : {alarmChanges}),

@@ -6,6 +6,7 @@ import {sleepUs} from '../../../base/env/fiber.ts';
 import {Promised, resolved} from '../../../base/env/sync.ts';
 import type {MemberId} from '../../../base/ids.ts';
 import {writesInHistory} from '../../../checkers/check-run.ts';
+import {isOpenWrite} from '../../../checkers/kv/persisted-order.ts';
 import type {Finding} from '../../../history/findings/finding.ts';
 import {isNoteAbout} from '../../../history/notes.ts';
 import type {KvStep} from '../../../history/operation.ts';
@@ -75,6 +76,11 @@ export class OutsideView implements MembersView {
     return undefined;
   }
 
+  /** The write requests in the committed log of this generation, whatever their effect; undefined: not known. */
+  protected committedIn(_generation: number): readonly KvStep[] | undefined {
+    return undefined;
+  }
+
   /** The highest index that any member of the present cluster has written; undefined: not known. */
   protected writtenIndex(): number | undefined {
     return undefined;
@@ -141,9 +147,11 @@ export class OutsideView implements MembersView {
     const unseen = {writes: undefined, compactions: undefined, authEntries: [], alarmChanges: []};
     const seen = this.generations.map((one) => ({...one, ...unseen}));
     const endWith = (finalStates: readonly FinalState[]): EndOfRun => {
-      const generations = seen.map((one) =>
-        one === seen.at(-1) ? {...one, writes: this.writesBefore(finalStates)} : one,
-      );
+      const generations = seen.map((one, at) => {
+        const writes = one === seen.at(-1) ? this.writesBefore(finalStates) : undefined;
+        const needsOrder = writes === undefined && recorder.operations.some(isOpenWrite);
+        return {...one, writes, committed: needsOrder ? this.committedIn(at) : undefined};
+      });
       return recordEnd({operations: recorder.operations, generations, finalStates, isIdle});
     };
     if (!isIdle) return resolved(endWith([]));

@@ -22,7 +22,7 @@ import {type PendingWatches, pendingWatches} from '../../evidence/late-watches.t
 import {LogLineages} from '../../evidence/log-lineages.ts';
 import {tapPeers} from '../../evidence/peer-tap.ts';
 import type {RaftMessages} from '../../evidence/raft-messages.ts';
-import {allWrites, writesUpTo} from '../../evidence/specification/committed-writes.ts';
+import {allWrites, writeRequestsIn, writesUpTo} from '../../evidence/specification/committed-writes.ts';
 import type {RunView} from '../../evidence/specification/run-view.ts';
 import {type SeenProcess, tapCalls} from '../../evidence/specification/seen-calls.ts';
 import {Specification} from '../../evidence/specification/specification.ts';
@@ -304,6 +304,11 @@ export class BinaryView extends OutsideView {
     const known = [...committed.entries];
     const writes = allWrites([...known, ...process.entriesAfter(known.length)], release);
     return writes === undefined ? super.pendingWatches() : pendingWatches(watches, 0, persistedFromSteps(writes, {}));
+  }
+
+  protected override committedIn(generation: number): readonly KvStep[] | undefined {
+    const {committed} = must(this.watched[generation], 'each generation has a lineage');
+    return this.isObserved ? writeRequestsIn(committed.seenEntries) : undefined;
   }
 
   /** The last commit may not have been seen, so the end of each member's own log is tried. */
