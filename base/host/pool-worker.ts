@@ -1,8 +1,10 @@
 // base/host/pool-worker.ts: the side of a thread or process of pool.ts: answers one input after the other until its parent ends it.
+
 import {channel} from 'node:diagnostics_channel';
 import {parentPort, workerData} from 'node:worker_threads';
 import {showEventsIn} from '../current-event.ts';
 import {InputError} from '../input-error.ts';
+import {collectIfGrown} from './collect-garbage.ts';
 
 /** `invalid`: a mistake in the user's input. */
 export type WorkerAnswer<Output> =
@@ -21,6 +23,7 @@ export function serve<Input, Output>(work: (input: Input) => Output | Promise<Ou
     } finally {
       // Now bin/load-bundle.js can keep the compiled code; after the answer, this thread may be ended.
       channel('etcdsim:answer').publish(undefined);
+      setImmediate(collectIfGrown);
     }
   };
   const port = parentPort;

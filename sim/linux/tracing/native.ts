@@ -41,11 +41,16 @@ const FUNCTIONS = {
   initAttributes: 'int posix_spawnattr_init(void*)',
   setFlags: 'int posix_spawnattr_setflags(void*, short)',
   setDefaultSignals: 'int posix_spawnattr_setsigdefault(void*, void*)',
+  tuneMalloc: 'int mallopt(int, int)',
 } as const;
 
 type Libc = Readonly<Record<keyof typeof FUNCTIONS, Foreign>> & {readonly koffi: Koffi};
 
 let loaded: Libc | undefined;
+
+/** By itself, glibc raises this threshold to 32 MB, and then keeps the freed copies of programs and files in each thread's arena. */
+const M_MMAP_THRESHOLD = -3;
+const OWN_MAPPING_BYTES = 2 ** 21;
 
 /**
  * `maps`: of any process, whose stack is at the end of its addresses. Some kernels for small computers have only 39 or 42
@@ -74,6 +79,7 @@ export function loadLibc(): Libc {
     const library = koffi.load('libc.so.6');
     const functions = Object.entries(FUNCTIONS).map(([name, declaration]) => [name, library.func(declaration)]);
     loaded = {...Object.fromEntries(functions), koffi} as Libc;
+    loaded.tuneMalloc(M_MMAP_THRESHOLD, OWN_MAPPING_BYTES);
     return loaded;
   } catch (error) {
     const [reason] = String(error instanceof Error ? error.message : error).split('\n');
