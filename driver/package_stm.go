@@ -33,7 +33,7 @@ var isolations = map[string]concurrency.Isolation{
 // An application computes between its steps, and other transactions then overtake it.
 const thinkingTime = time.Millisecond
 
-// attempt is one call of the function that STM applies. cluster/clients/intermediary/driver-events.ts describes its fields.
+// attempt is one call of the function that STM applies. history/driver-events.ts describes its fields.
 type attempt struct {
 	stm   concurrency.STM
 	steps []facts

@@ -1,4 +1,4 @@
-// The lines from which etcdsim judges the client's own promises. cluster/clients/intermediary/driver-events.ts describes them.
+// The lines from which etcdsim judges the client's own promises. history/driver-events.ts describes them.
 
 package main
 

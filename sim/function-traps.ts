@@ -1,13 +1,8 @@
 // sim/function-traps.ts: faults that wait for a real program to reach a function. They belong to the machine, so they
 // also act in the next process, for example while it recovers.
-import type {Waitable} from '../base/env/fiber.ts';
 
-/** One line of a stack of Go. */
-export interface GoFrame {
-  readonly name: string;
-  readonly file: string;
-  readonly line: number;
-}
+import type {Waitable} from '../base/env/fiber.ts';
+import type {GoFrame} from '../base/go-process.ts';
 
 /** What happens to the goroutine: it stalls, and then the process crashes or the goroutine continues. */
 export interface TrapAction {

@@ -1,30 +1,6 @@
 // sim/inspection.ts: what the real program of a machine holds: goroutines, descriptors and memory. Looking changes nothing in it.
-import type {GoFrame} from './function-traps.ts';
+import type {GoFrame, Goroutine, Opened} from '../base/go-process.ts';
 import type {Heap} from './meter.ts';
-
-export interface Goroutine {
-  /** Later goroutines have higher ids. */
-  readonly id: number;
-  /** The `go` statement. */
-  readonly createdBy: GoFrame;
-  /** False: it runs, or could run. */
-  readonly isWaiting: boolean;
-  /** The innermost frame first. It must be called before the process runs again. */
-  stack(): readonly GoFrame[];
-}
-
-/** A file or a connection that the program has not closed. */
-export interface Opened {
-  readonly kind: 'file' | 'connection';
-  /** The path, or the host at the other end. */
-  readonly name: string;
-  /** The file has been removed, or the other side has ended the connection. */
-  readonly isOrphan: boolean;
-  /** In the time of the world. */
-  readonly atUs: number;
-  /** Of the call that has opened it. Empty unless `notesStacks` was set then. */
-  readonly stack: readonly GoFrame[];
-}
 
 export interface Inspection {
   /** Reading a stack at each opening takes time, so it is off at first. */

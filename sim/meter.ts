@@ -1,21 +1,5 @@
 // sim/meter.ts: what the real programs of a machine have cost so far. Reading it changes nothing in them.
-import type {GoFrame} from './function-traps.ts';
-
-/** Objects of one size that one stack allocates. */
-export interface HeapSite {
-  readonly objectBytes: number;
-  /** The innermost frame first. Equal stacks of one program are the same array. */
-  stack(): readonly GoFrame[];
-}
-
-/** All that one process has recorded. */
-export interface HeapReading {
-  /** All readings of the process share this list, so it can be longer than the counts. */
-  readonly sites: readonly HeapSite[];
-  readonly allocated: Float64Array;
-  /** Exact after a collection. */
-  readonly freed: Float64Array;
-}
+import type {HeapReading} from '../base/go-process.ts';
 
 /** Its methods throw InputError if the program's Go is not known. */
 export interface Heap {

@@ -1,6 +1,8 @@
 // cluster/evidence/moments.ts: every moment of a run for which a fault could wait: steps, the states of members, and the calls of a binary
 // to its disk and its log. Recording them changes no event.
-import {type GoFrame, MOMENTS} from '../../sim/function-traps.ts';
+
+import type {GoFrame} from '../../base/go-process.ts';
+import {MOMENTS} from '../../sim/function-traps.ts';
 import type {Machine} from '../../sim/machine.ts';
 import type {CurrentStep} from '../setup/steps/steps.ts';
 import {AWAITED_STATE_NAMES, type AwaitedState, type AwaitedStates} from './awaited-states.ts';

@@ -1,6 +1,7 @@
 // explain/bug-report/markdown.ts: the text of a bug report, in the order of etcd's form for issues. All that comes from
 // the run stands in code spans and blocks, so none of it can become markup.
 
+import type {GoFrame} from '../../base/go-process.ts';
 import type {Experiments} from '../../cluster/probes/experiments/experiment-schema.ts';
 import type {Plain} from '../../cluster/protocol/generator/codec.ts';
 import type {Finding} from '../../history/findings/finding.ts';
@@ -9,7 +10,6 @@ import {INTERMEDIARIES} from '../../history/through.ts';
 import {guaranteeOf, isOnlyExpected, promiseOf} from '../../reports/guarantees.ts';
 import type {Story} from '../../reports/story/story.ts';
 import {eventLines, lastLinesTitle, rateText} from '../../reports/story/story-text.ts';
-import type {GoFrame} from '../../sim/function-traps.ts';
 import {escapedBytes} from '../script/messages.ts';
 import {type Action, PROXY, variableOf} from '../script/script.ts';
 import {type Fact, pathText} from './facts.ts';

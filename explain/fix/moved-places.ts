@@ -1,6 +1,7 @@
 // explain/fix/moved-places.ts: finds the places of holds and stalls in another build. A plan names them by a line or by
 // the number of a lock, and any edit nearby changes those. A hold at the wrong line would make a race look fixed.
 
+import type {GoFrame} from '../../base/go-process.ts';
 import {withMovedStalls} from '../../cluster/control/faults/moved-stalls.ts';
 import {locateBuild, namedFileWith, whyOtherProcessor} from '../../cluster/engines/binary/build-file.ts';
 import {functionSpecOf} from '../../cluster/engines/binary/etcd-functions.ts';
@@ -12,7 +13,6 @@ import {type StalledPlace, stalledPlacesIn} from '../../history/stalled-places.t
 import {isCasePlan, readCasePlan} from '../../library/journal/record.ts';
 import {isTestPlan} from '../../scenarios/go-test/stress-plan.ts';
 import {type Plan, parseRecordedPlan} from '../../scenarios/plan/plan.ts';
-import type {GoFrame} from '../../sim/function-traps.ts';
 import type {FunctionSpec} from '../../sim/linux/supervision.ts';
 import {linesOf, possibleLines} from '../../sim/linux/traps/corresponding-lines.ts';
 import {nameOfLine, ownLinesOf, parseLine, stallPlacesOf} from '../../sim/linux/traps/stall-places.ts';

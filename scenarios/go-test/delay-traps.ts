@@ -1,5 +1,7 @@
 // scenarios/go-test/delay-traps.ts: makes the goroutines of a test late where its plan says.
-import type {GoFrame, StallTrap} from '../../sim/function-traps.ts';
+
+import type {GoFrame} from '../../base/go-process.ts';
+import type {StallTrap} from '../../sim/function-traps.ts';
 import type {Machine} from '../../sim/machine.ts';
 import {type Delay, isAtLock} from './stress-plan.ts';
 

@@ -1,6 +1,7 @@
 // scenarios/go-test/run-test.ts: one run of one Go test, alone on a virtual machine.
 // Guarantee: the run is a pure function of the record that it returns, whatever the checkout has by then.
 import {CODE_VERSION} from '../../base/code-version.ts';
+import type {GoFrame} from '../../base/go-process.ts';
 import {InputError} from '../../base/input-error.ts';
 import {SCHEDULE_VERSION} from '../../base/schedule-version.ts';
 import {CheckoutFiles, type FileSource, filesOfRecord} from '../../cluster/engines/binary/checkout-files.ts';
@@ -17,7 +18,6 @@ import {RUN_RECORD_FORMAT, RUN_RECORD_VERSION, type RunRecord} from '../../histo
 import {verdictOf} from '../../history/verdict.ts';
 import {WALL_EPOCH_US} from '../../sim/clock.ts';
 import type {DiskOptions} from '../../sim/disk-options.ts';
-import type {GoFrame} from '../../sim/function-traps.ts';
 import {framesOf, type GoFunction, type GoTable, tableOf} from '../../sim/linux/executable/go-table.ts';
 import {ProgramExited, startLinuxProcess} from '../../sim/linux/linux-process.ts';
 import {ANOTHER_PROCESS, type ExitStatus, PROGRAMS_FOLDER, RUNNING} from '../../sim/linux/supervision.ts';

@@ -2,7 +2,8 @@
 import {readFileSync} from 'node:fs';
 import {hostOf} from '../../base/address.ts';
 import {must} from '../../base/assert.ts';
-import type {Goroutine, Inspection, Opened} from '../inspection.ts';
+import type {Goroutine, Opened} from '../../base/go-process.ts';
+import type {Inspection} from '../inspection.ts';
 import type {Descriptor} from './descriptors/descriptor.ts';
 import {OnDisk} from './descriptors/files.ts';
 import {Socket} from './descriptors/socket.ts';

@@ -3,8 +3,8 @@
 import {readdirSync} from 'node:fs';
 import {join} from 'node:path';
 import {must} from '../../base/assert.ts';
+import {HOLDERS} from '../../checkers/processes/holders.ts';
 import {PLANTS} from '../../cluster/plants.ts';
-import {HOLDERS} from '../../cluster/probes/processes/holders.ts';
 import {ETCD_CHECKS} from '../../history/findings/checks.ts';
 import type {Case} from '../../library/api/case.ts';
 import {loadCases} from '../../library/file/load-case.ts';

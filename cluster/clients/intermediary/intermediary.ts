@@ -7,6 +7,7 @@ import {must} from '../../../base/assert.ts';
 import type {Connection} from '../../../base/env/network.ts';
 import {SetupProblem} from '../../../base/input-error.ts';
 import {printable} from '../../../base/printable.ts';
+import type {DriverTime} from '../../../checkers/client/promise.ts';
 import {finding} from '../../../history/findings/finding.ts';
 import type {IntermediaryName, Through} from '../../../history/through.ts';
 import type {Machine} from '../../../sim/machine.ts';
@@ -19,13 +20,12 @@ import {TLS_PORTS} from '../../setup/member-tls.ts';
 import type {GateTap} from '../outside/gate.ts';
 import {ProgramConnections} from '../outside/program-connections.ts';
 import type {DriverTls} from '../tls/driver-tls.ts';
+import {ClientPromises} from './client-promises.ts';
 import {commandOf} from './command-line.ts';
-import {driverEventIn} from './driver-events.ts';
+import {driverEventIn} from './driver-lines.ts';
 import {demandService} from './final-read.ts';
 import {OwnRenewals} from './own-renewals.ts';
 import {OwnWrites} from './own-writes.ts';
-import {ClientPromises} from './promises/client-promises.ts';
-import type {DriverTime} from './promises/promise.ts';
 
 /** As under systemd. */
 const RESTART_US = 100_000;

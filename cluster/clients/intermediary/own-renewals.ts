@@ -1,6 +1,7 @@
 // cluster/clients/intermediary/own-renewals.ts: the keep-alives that an intermediary sends by itself. No caller sees them, but the
 // checks must know them, because a lease lasts longer with each. etcd: lessor.KeepAlive in clientv3, leaseProxyStream.
 
+import type {DriverEvent} from '../../../history/driver-events.ts';
 import {INTERMEDIARY_CLIENT} from '../../../history/package-calls.ts';
 import type {IntermediaryName} from '../../../history/through.ts';
 import type {Method} from '../../../server-core/etcdserverpb/rpc.ts';
@@ -8,7 +9,6 @@ import type {Recorder} from '../../evidence/recorder.ts';
 import type {GateTap} from '../outside/gate.ts';
 import {GIVEN_UP, type RecordedRpc, recordRpc} from '../outside/history-calls.ts';
 import {RpcTap} from '../outside/rpc-tap.ts';
-import type {DriverEvent} from './driver-events.ts';
 
 const KEEP_ALIVE: Method = '/etcdserverpb.Lease/LeaseKeepAlive';
 

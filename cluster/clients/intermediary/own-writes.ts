@@ -1,13 +1,14 @@
 // cluster/clients/intermediary/own-writes.ts: what leasing, STM and naming do in one process of the driver. Their writes become
 // operations, as members got them, and what they show to the application becomes logged calls.
+
 import {assert} from '../../../base/assert.ts';
+import type {DriverEvent, DriverEventOf} from '../../../history/driver-events.ts';
 import {ATTEMPT_METHOD, INTERMEDIARY_CLIENT, VIEW_METHOD} from '../../../history/package-calls.ts';
-import {effectOf} from '../../../server-core/client/effects.ts';
 import {type Method, RPCS} from '../../../server-core/etcdserverpb/rpc.ts';
+import {isGrpcCode} from '../../../server-core/rpctypes/code.ts';
 import {type Caller, logCall, recordCall} from '../../evidence/record-call.ts';
 import type {Recorder} from '../../evidence/recorder.ts';
 import {GIVEN_UP} from '../outside/history-calls.ts';
-import type {DriverEvent, DriverEventOf} from './driver-events.ts';
 
 const isMethod = (name: string): name is Method => name in RPCS;
 
@@ -58,7 +59,12 @@ export class OwnWrites {
     assert(call !== undefined, 'the driver reports the end of an unknown write', {id});
     this.open.delete(id);
     const {method, returned} = call;
-    if (error === null) returned({kind: 'ok', response: RPCS[method].response.decode(response), endpoint: 'clientv3'});
-    else returned({kind: 'error', ...error, effect: effectOf({kind: 'error', ...error}, method)});
+    if (error === null) {
+      returned({kind: 'ok', response: RPCS[method].response.decode(response), endpoint: 'clientv3'});
+      return;
+    }
+    const {code, message, effect} = error;
+    assert(isGrpcCode(code), 'the driver reports an unknown code', {code});
+    returned({kind: 'error', code, message, effect});
   }
 }

@@ -1,10 +1,11 @@
 // cluster/clients/tls/attempts.ts: which requests the callers send in one round, and the input of driver/callers.go for them.
 import {must} from '../../../base/assert.ts';
+import type {Attempt} from '../../../history/tls/attempt.ts';
+import {type Listener, REQUESTS, type RequestName} from '../../../history/tls/attempt.ts';
 import {offerOf} from './callers.ts';
 import {chainPem, keyPem} from './certificate.ts';
 import type {Holders} from './holders.ts';
-import type {Attempt} from './judge-attempt.ts';
-import {type Listener, listenersOf, REQUESTS, type RequestName} from './listeners.ts';
+import {listenersOf} from './listeners.ts';
 import {CALLER_NAMES, type CallerName, type Tls} from './tls-schema.ts';
 
 export interface Visit {

@@ -1,22 +1,10 @@
 // cluster/clients/tls/callers.ts: how each caller differs from the good one. Whether a member serves it is not written here; that
-// follows from the settings (expectations.ts).
+// follows from the settings (checkers/tls/expectations.ts).
+import {CALLERS_HOST, type Offer} from '../../../history/tls/attempt.ts';
+import {type Authority, type Certificate, REVOKED_SERIALS, rootOf, SERIALS} from '../../../history/tls/certificate.ts';
+import {type Side, settingsOf, VERSIONS} from '../../../history/tls/settings.ts';
 import {WALL_EPOCH_US} from '../../../sim/clock.ts';
-import {type Authority, type Certificate, REVOKED_SERIALS, rootOf, SERIALS} from './certificate.ts';
-import {type CallerName, CIPHER_SUITES, type Side, settingsOf, type Tls} from './tls-schema.ts';
-
-export const CALLERS_HOST = 'callers';
-
-/** As TLS numbers them. */
-export const VERSIONS = {'TLS1.0': 0x301, 'TLS1.1': 0x302, 'TLS1.2': 0x303, 'TLS1.3': 0x304} as const;
-
-/** What a caller brings to a handshake. */
-export interface Offer {
-  readonly certificate?: Certificate;
-  readonly minVersion: number;
-  readonly maxVersion: number;
-  /** Its only one. Absent: all that Go offers. */
-  readonly cipherSuite?: string;
-}
+import {type CallerName, CIPHER_SUITES, type Tls} from './tls-schema.ts';
 
 export interface CallerPlace {
   readonly tls: Tls;

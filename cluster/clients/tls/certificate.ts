@@ -1,48 +1,7 @@
-// cluster/clients/tls/certificate.ts: certificates as plain facts, which the check reads, and their files, which programs read.
+// cluster/clients/tls/certificate.ts: the files of certificates, which programs read.
+import {type Authority, type Certificate, issuersOf} from '../../../history/tls/certificate.ts';
 import {derivedKey} from '../../engines/binary/x509/derived-key.ts';
-import {type Issuer, issued, type Limits, revocationList} from '../../engines/binary/x509/reissue.ts';
-import type {Side, Tls} from './tls-schema.ts';
-
-export interface Authority {
-  readonly name: string;
-  /** The label of its key. A foreign CA can have the name of a trusted one. */
-  readonly key: string;
-  readonly serial: number;
-  /** Absent: it is a root. */
-  readonly issuer?: Authority;
-}
-
-export interface Certificate extends Limits {
-  readonly serial: number;
-  readonly issuer: Authority;
-  readonly key: string;
-  readonly commonName: string;
-  /** Its alternative names and addresses. */
-  readonly hosts: readonly string[];
-}
-
-/** Those below the first one are fixed. All later certificates of a run are numbered from it. */
-export const SERIALS = {root: 1, intermediate: 2, caller: 3, first: 1_000} as const;
-
-/** The only revoked ones at the start of a run. The two lists have no entry in common. */
-export const REVOKED_SERIALS = {
-  client: {caller: 10, intermediate: 11},
-  peer: {caller: 200, intermediate: 201},
-} as const;
-
-export function rootOf(tls: Tls, side: Side, number: 1 | 2): Authority {
-  const name = `${side === 'peer' && tls.ownPeerCa ? 'peer' : 'etcd'} CA ${number}`;
-  return {name, key: name, serial: SERIALS.root};
-}
-
-export const trustedBy = (tls: Tls, side: Side): Authority[] => [
-  rootOf(tls, side, 1),
-  ...(tls.secondCa ? [rootOf(tls, side, 2)] : []),
-];
-
-/** Its issuer first, and the root last. */
-export const issuersOf = ({issuer}: Authority | Certificate): Authority[] =>
-  issuer === undefined ? [] : [issuer, ...issuersOf(issuer)];
+import {type Issuer, issued, revocationList} from '../../engines/binary/x509/reissue.ts';
 
 /** Ed25519 is the cheapest to sign with here. Other keys have P-256, because TLS 1.1 must be able to succeed. */
 const signerOf = ({name, key}: Authority): Required<Issuer> => ({commonName: name, key: derivedKey('Ed25519', key)});

@@ -1,21 +1,14 @@
 // cluster/clients/tls/holders.ts: the certificates that the members, the driver and the returning caller have at present, the two
 // CRLs, and the files of all that. A change replaces the files in place, as etcd reads them for each handshake.
 import {toBytes} from '../../../base/byte-string.ts';
-import {CALLERS_HOST, goodCertificate} from './callers.ts';
-import {
-  authorityPem,
-  type Certificate,
-  chainPem,
-  crlOf,
-  keyPem,
-  REVOKED_SERIALS,
-  rootOf,
-  SERIALS,
-  trustedBy,
-} from './certificate.ts';
+import {CALLERS_HOST} from '../../../history/tls/attempt.ts';
+import {type Certificate, REVOKED_SERIALS, rootOf, SERIALS, trustedBy} from '../../../history/tls/certificate.ts';
+import {type Side, settingsOf} from '../../../history/tls/settings.ts';
+import {goodCertificate} from './callers.ts';
+import {authorityPem, chainPem, crlOf, keyPem} from './certificate.ts';
 import {CERTIFIED_USERS} from './driver-tls.ts';
 import {pathOf} from './tls-flags.ts';
-import {type Side, settingsOf, sidesOf, type Tls} from './tls-schema.ts';
+import {sidesOf, type Tls} from './tls-schema.ts';
 
 export type Files = Map<string, Uint8Array>;
 

@@ -3,15 +3,14 @@ import {z} from 'zod';
 import {assert, must} from '../../../base/assert.ts';
 import {toBytes} from '../../../base/byte-string.ts';
 import type {Promised} from '../../../base/env/sync.ts';
+import {isAnswered, judgeAttempt} from '../../../checkers/tls/judge-attempt.ts';
 import {noteOf} from '../../../history/notes.ts';
 import type {TimelineEvent} from '../../../history/timeline.ts';
+import type {Attempt, Circumstances, Moment, Result} from '../../../history/tls/attempt.ts';
+import {CALLERS_HOST, isOfGateway} from '../../../history/tls/attempt.ts';
 import type {ClusterPort} from '../../port.ts';
 import {addressOf, attemptsOf, inputOf, type Visit} from './attempts.ts';
-import {CALLERS_HOST} from './callers.ts';
-import type {Moment} from './expectations.ts';
 import type {Holders} from './holders.ts';
-import {type Attempt, type Circumstances, isAnswered, judgeAttempt, type Result} from './judge-attempt.ts';
-import {isOfGateway} from './listeners.ts';
 import type {Tls} from './tls-schema.ts';
 
 const INPUT = '/callers.json';

@@ -1,8 +1,10 @@
 // cluster/clients/tls/tls-flags.ts: the flags that the field `tls` of a plan gives each member.
+
+import {type Side, settingsOf} from '../../../history/tls/settings.ts';
 import {hasFlagNamed} from '../../../server-core/release/flags.ts';
 import {LISTENER_FLAGS, LISTENER_PORTS} from '../../../server-core/server/listeners.ts';
 import {withTlsUrl} from '../../setup/member-tls.ts';
-import {type Side, settingsOf, sidesOf, type Tls} from './tls-schema.ts';
+import {sidesOf, type Tls} from './tls-schema.ts';
 
 type Flags = Record<string, string>;
 

@@ -1,6 +1,8 @@
 // cluster/clients/tls/tls-schema.ts: the field `tls` of a plan. Every part is optional and off by default, so that the shrinker
 // can remove each one.
+
 import {z} from 'zod';
+import type {Side} from '../../../history/tls/settings.ts';
 import {HOUR_US, TIME_US_MAX, whole} from '../../setup/limits.ts';
 
 /** callers.ts says how each differs from the good one. */
@@ -107,9 +109,6 @@ export type CallerName = (typeof CALLER_NAMES)[number];
 /** The names in a timeline. */
 export type CertificateFault = `${'expire' | 'revoke'}-certificate`;
 
-/** etcd has one set of flags for its clients, and one for its peers. */
-export type Side = 'client' | 'peer';
-
 /** Can it keep members from reaching each other? */
 export const disturbs = ({kind}: TlsChange): boolean => kind === 'expire' || kind === 'revoke';
 
@@ -130,23 +129,5 @@ export const withTlsMembers = <Plan extends {readonly tls?: Tls | undefined}>(
     if (one.kind === 'call') return {...one, member: nameOf(one.member)};
     return member.safeParse(one.holder).success ? {...one, holder: nameOf(one.holder)} : one;
   });
-
-/** The settings of one side, under the same names. */
-export interface SideSettings {
-  readonly auth: Tls['clientAuth'];
-  readonly hasCrl: boolean;
-  readonly hostnames: readonly string[];
-  readonly commonNames: readonly string[];
-}
-
-export const settingsOf = (tls: Tls, side: Side): SideSettings =>
-  side === 'client'
-    ? {auth: tls.clientAuth, hasCrl: tls.clientCrl === true, hostnames: tls.clientHostnames ?? [], commonNames: []}
-    : {
-        auth: tls.peerAuth,
-        hasCrl: tls.peerCrl === true,
-        hostnames: tls.peerHostnames ?? [],
-        commonNames: tls.peerCommonNames ?? [],
-      };
 
 export const sidesOf = (tls: Tls): Side[] => (tls.peerAuth === undefined ? ['client'] : ['client', 'peer']);

@@ -6,6 +6,7 @@ import type {Env} from '../../../base/env/env.ts';
 import {after, type Fiber, select} from '../../../base/env/fiber.ts';
 import type {Connection, Network} from '../../../base/env/network.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
+import type {Side} from '../../../history/tls/settings.ts';
 import type {ListenerName} from '../../../server-core/server/listeners.ts';
 import {CLIENT_PORT} from '../../control/members/member-program.ts';
 import type {ClusterPort, GuestProcess} from '../../port.ts';
@@ -13,7 +14,7 @@ import {goodCertificate} from './callers.ts';
 import {chainPem, keyPem} from './certificate.ts';
 import type {Holders} from './holders.ts';
 import {listenersOf} from './listeners.ts';
-import type {Side, Tls} from './tls-schema.ts';
+import type {Tls} from './tls-schema.ts';
 
 const HOST = 'tunnel';
 const INPUT = '/tunnel.json';

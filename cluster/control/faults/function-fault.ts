@@ -1,7 +1,8 @@
 // cluster/control/faults/function-fault.ts: the fault that stalls or crashes a binary at one of its Go functions.
 import {hashText} from '../../../base/digest.ts';
+import type {GoFrame} from '../../../base/go-process.ts';
 import {noteOf} from '../../../history/notes.ts';
-import {type FunctionTrap, type GoFrame, LOG_MOMENT, MOMENTS} from '../../../sim/function-traps.ts';
+import {type FunctionTrap, LOG_MOMENT, MOMENTS} from '../../../sim/function-traps.ts';
 import type {Machine} from '../../../sim/machine.ts';
 import type {ClusterPort} from '../../port.ts';
 import type {Fault} from './fault-schema.ts';

@@ -1,10 +1,11 @@
 // cluster/control/faults/stalls-fault.ts: the fault that stalls goroutines of a binary again and again, inside its functions.
 // The length of a stall depends on its moment and not on its place, so two builds stay in step if a place has moved.
 import {hashText} from '../../../base/digest.ts';
+import type {GoFrame} from '../../../base/go-process.ts';
 import {Random} from '../../../base/random.ts';
 import {noteOf} from '../../../history/notes.ts';
 import type {Stall, StalledPlace} from '../../../history/timeline.ts';
-import type {GoFrame, StallTrap} from '../../../sim/function-traps.ts';
+import type {StallTrap} from '../../../sim/function-traps.ts';
 import type {Machine} from '../../../sim/machine.ts';
 import type {ClusterPort} from '../../port.ts';
 import type {Fault} from './fault-schema.ts';

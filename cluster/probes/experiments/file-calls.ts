@@ -1,6 +1,6 @@
 // cluster/probes/experiments/file-calls.ts: names the system calls on files that a move makes, and lets one of them fail. A name has
 // no line in it, so it means the same call in another build.
-import type {GoFrame} from '../../../sim/function-traps.ts';
+import type {GoFrame} from '../../../base/go-process.ts';
 
 /** One call, as `fdatasync in wal.(*WAL).sync`, with the functions on its stack. */
 export interface FileCall {

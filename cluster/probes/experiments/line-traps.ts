@@ -2,8 +2,9 @@
 // a line has been hit as often as the most frequent of its blocks.
 
 import {Promised} from '../../../base/env/sync.ts';
+import type {GoFrame} from '../../../base/go-process.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
-import type {GoFrame, StallTrap} from '../../../sim/function-traps.ts';
+import type {StallTrap} from '../../../sim/function-traps.ts';
 import type {Hold} from './experiment-schema.ts';
 
 /** Each hit costs two stops, and later rounds of a loop are mostly like these. */

@@ -2,11 +2,11 @@
 
 import {must} from '../../../base/assert.ts';
 import type {Fiber} from '../../../base/env/fiber.ts';
+import type {GoFrame, HeapReading} from '../../../base/go-process.ts';
 import {MissingProgram} from '../../../base/input-error.ts';
-import type {GoFrame} from '../../../sim/function-traps.ts';
-import type {HeapReading, Meter} from '../../../sim/meter.ts';
+import {isOfEtcd} from '../../../checkers/processes/go-stacks.ts';
+import type {Meter} from '../../../sim/meter.ts';
 import {PEER_PORT} from '../../control/members/member-program.ts';
-import {isOfEtcd} from '../../evidence/go-stacks.ts';
 import {tapPeers} from '../../evidence/peer-tap.ts';
 import type {VirtualMachines} from '../../port.ts';
 import {collectGarbage} from './garbage.ts';

@@ -2,8 +2,9 @@
 // a file, the end of all faults, and the looks at what the members show.
 import {must} from '../../../base/assert.ts';
 import {after, type Fiber, type FiberHandle, select, sleepUs, until} from '../../../base/env/fiber.ts';
+import type {GoFrame} from '../../../base/go-process.ts';
 import {noteOf} from '../../../history/notes.ts';
-import type {GoFrame, StallTrap} from '../../../sim/function-traps.ts';
+import type {StallTrap} from '../../../sim/function-traps.ts';
 import type {Machine} from '../../../sim/machine.ts';
 import {allMovesOf, disturbs, type Experiment, type Hold, type Move} from './experiment-schema.ts';
 import {type FileCall, fileCallTrap} from './file-calls.ts';

@@ -1,7 +1,7 @@
 // cluster/probes/processes/action-log.ts: when each group of requests and each fault of a run has acted, and which goroutines existed
 // then. So a resource that is left at the end leads back to the few actions that can have created it.
-import type {GoFrame} from '../../../sim/function-traps.ts';
-import type {Goroutine, Inspection} from '../../../sim/inspection.ts';
+import type {GoFrame, Goroutine} from '../../../base/go-process.ts';
+import type {Inspection} from '../../../sim/inspection.ts';
 import type {Machine} from '../../../sim/machine.ts';
 import type {PlannedCall, RequestGroup} from '../../clients/requests/request-schema.ts';
 import type {Fault} from '../../control/faults/fault-schema.ts';

@@ -1,15 +1,14 @@
 // cluster/probes/processes/blocked-log.ts: while nobody reads a member's log, any goroutine that logs stops, and etcd promises
 // nothing else. But a member that goes on writing while its linearizable reads hang looks healthy to its peers and to most
 // probes, so nobody replaces it (etcd #22214).
+
 import type {Env} from '../../../base/env/env.ts';
 import {type Fiber, sleepUs} from '../../../base/env/fiber.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
-import {finding} from '../../../history/findings/finding.ts';
+import {readWaitsForLog} from '../../../checkers/processes/hangs.ts';
 import {Client} from '../../../server-core/client/client.ts';
 import {deleteRangeRequest, rangeRequest} from '../../../server-core/etcdserverpb/types.ts';
-import type {Goroutine} from '../../../sim/inspection.ts';
 import type {Nemesis} from '../../control/faults/nemesis.ts';
-import {goroutinesText, placeOf} from '../../evidence/go-stacks.ts';
 import type {ClusterPort} from '../../port.ts';
 import {clientAddress} from '../../protocol/etcdctl/commands.ts';
 
@@ -17,13 +16,6 @@ const PATIENCE_US = SECOND_US;
 const PAUSE_US = 100_000;
 /** Nothing has it, so deleting it makes an entry of the log and no revision. */
 const ABSENT_KEY = '\xffetcdsim';
-
-const waitsToLog = (goroutine: Goroutine): boolean =>
-  goroutine.stack().some(({name}) => /^zapcore\.\(\*CheckedEntry\)\.Write$|^capnslog\./.test(name));
-
-/** etcd: linearizableReadLoop. */
-const servesReads = (goroutine: Goroutine): boolean =>
-  goroutine.stack().some(({name}) => /\.linearizableReadLoop$/i.test(name));
 
 export interface LogScene {
   readonly port: ClusterPort;
@@ -50,11 +42,9 @@ export function* probeBlockedLog(env: Env, {port, nemesis}: LogScene, member: st
     if (!(yield* isAnswered({method: '/etcdserverpb.KV/DeleteRange', request: deleteRangeRequest(ABSENT_KEY)})))
       continue;
     const goroutines = port.machines?.machine(member).inspector.process?.goroutines() ?? [];
-    const loop = goroutines.find((one) => servesReads(one) && waitsToLog(one));
-    if (loop === undefined || !isBlocked()) continue;
-    const place = placeOf(loop.stack().filter(({name}) => !name.startsWith('traceutil.')));
-    const stack = goroutinesText([loop]);
-    port.recorder.report(finding('read-waits-for-log', {member, place, stack, ...port.place()}));
+    const found = readWaitsForLog(member, goroutines);
+    if (found === undefined || !isBlocked()) continue;
+    port.recorder.report({...found, ...port.place()});
     break;
   }
   client.close();

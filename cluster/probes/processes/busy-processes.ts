@@ -1,9 +1,9 @@
 // cluster/probes/processes/busy-processes.ts: ends a run whose processes never come to rest. Their work takes hardly any virtual
 // time, so no deadline of the run would be reached.
 import {SECOND_US} from '../../../base/time-units.ts';
+import {goroutinesText, stuckGoroutines} from '../../../checkers/processes/go-stacks.ts';
 import {type Finding, finding} from '../../../history/findings/finding.ts';
 import type {SimulatedCluster} from '../../engines/simulated/simulated-cluster.ts';
-import {goroutinesText, stuckGoroutines} from '../../evidence/go-stacks.ts';
 import {machinesOf, type ProcessSite, processesOf} from './site.ts';
 
 /** Within this time, the processes may make so many steps, and more for each request and each heartbeat. */

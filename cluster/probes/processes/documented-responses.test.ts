@@ -1,6 +1,7 @@
 import {describe, expect, test} from 'vitest';
+import {brokenFields} from '../../../checkers/processes/documented-fields.ts';
 import {WARNING_RULE_NAMES} from '../../../history/findings/independent.ts';
-import {brokenFields, DocumentedResponses} from './documented-responses.ts';
+import {DocumentedResponses} from './documented-responses.ts';
 
 const HEADER = {clusterId: '0b', memberId: '0a', raftTerm: 2};
 const pair = (createRevision, modRevision, version) => ({key: 'a', createRevision, modRevision, version});

@@ -1,5 +1,6 @@
 import {describe, expect, test} from 'vitest';
-import {holdingsOf, objectsIn, scaleOf} from './holdings.ts';
+import {objectsIn} from '../../../checkers/processes/holdings.ts';
+import {holdingsOf, scaleOf} from './holdings.ts';
 
 const stackOf = (...names) => names.map((name) => ({name, file: 'a.go', line: 1}));
 const file = (name, isOrphan = false) => ({kind: 'file', name, isOrphan, stack: stackOf('wal.(*WAL).cut'), atUs: 0});

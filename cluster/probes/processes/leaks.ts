@@ -1,14 +1,14 @@
 // cluster/probes/processes/leaks.ts: finds leaks without a baseline. What a process still holds when the clients have left leads to
-// some actions. It is a leak if it grows with each repetition of those, and no timeout takes it back.
+// some actions. They are repeated, and checkers/processes/leaks.ts judges what grows meanwhile.
 
 import type {Fiber} from '../../../base/env/fiber.ts';
-import {groupBy} from '../../../base/group-by.ts';
 import {MissingProgram} from '../../../base/input-error.ts';
-import {type Finding, finding} from '../../../history/findings/finding.ts';
+import type {Holdings} from '../../../checkers/processes/holdings.ts';
+import {LeakReadings} from '../../../checkers/processes/leaks.ts';
+import type {Finding} from '../../../history/findings/finding.ts';
 import {votersOf} from '../experiments/reset.ts';
 import type {Action, ActionLog, GroupAction} from './action-log.ts';
-import {type Interval, steadyGrowth} from './growth.ts';
-import {type Holdings, holdingsOf, raftIndexOf, type Wanted} from './holdings.ts';
+import {holdingsOf, raftIndexOf, type Wanted} from './holdings.ts';
 import {canBeRepeated, describe, leave, type Repeated, repeat} from './repetition.ts';
 import {type Examined, type ProcessSite, passLongTime, processesOf, stillRuns} from './site.ts';
 import {suspicionOf} from './suspicions.ts';
@@ -72,22 +72,14 @@ const intervalsOf = ({wanted}: Trial): readonly number[] => (wanted.memory ? INT
 /** One process during a trial. */
 class Subject {
   readonly process: Examined;
+  readonly readings: LeakReadings;
   private readonly trial: Trial;
-  private readonly readings: Holdings[] = [];
-  private readonly intervals: Interval<string>[] = [];
   private firstIndex: number | undefined;
 
   constructor(process: Examined, trial: Trial) {
     this.process = process;
     this.trial = trial;
-  }
-
-  /** For each repetition. What only some repetitions add is a pool that fills slowly. */
-  get growth(): ReadonlyMap<string, number> {
-    const total = intervalsOf(this.trial).reduce((sum, count) => sum + count, 0);
-    const passesBound = (key: string, rate: number): boolean =>
-      rate * total > (this.readings.at(-1)?.get(key)?.bound ?? 0);
-    return new Map([...steadyGrowth(this.intervals)].filter(([key, rate]) => rate >= 1 && passesBound(key, rate)));
+    this.readings = new LeakReadings(intervalsOf(trial).reduce((sum, count) => sum + count, 0));
   }
 
   /** Undefined: the bound of its raft log is not known. */
@@ -97,31 +89,6 @@ class Subject {
     if (index === undefined) return undefined;
     this.firstIndex ??= index;
     return yield* holdingsOf(process, site, trial.wanted, index - this.firstIndex);
-  }
-
-  add(holdings: Holdings, repetitions: number): void {
-    const before = this.readings.at(-1);
-    this.readings.push(holdings);
-    if (before === undefined) return;
-    const change = [...holdings].map(([key, {amount}]) => [key, amount - (before.get(key)?.amount ?? 0)] as const);
-    this.intervals.push({repetitions, change: new Map(change)});
-  }
-
-  /** `last`: after all timeouts. Everything that the repetitions have added must still be there. */
-  findings(last: Holdings): Finding[] {
-    const repetitions = this.intervals.reduce((sum, one) => sum + one.repetitions, 0);
-    const leaks = [...this.growth].flatMap(([key, rate]) => {
-      const holding = last.get(key);
-      const kept = (holding?.amount ?? 0) - (this.readings[0]?.get(key)?.amount ?? 0);
-      return holding === undefined || kept < rate * repetitions ? [] : {...holding, rate};
-    });
-    const action = describe(this.trial);
-    return [...groupBy(leaks, ({rule, place}) => `${rule} ${place}`).values()].flatMap(([first, ...others]) => {
-      if (first === undefined) return [];
-      const {rule, place, stack} = first;
-      const count = Math.floor(others.reduce((sum, {rate}) => sum + rate, first.rate));
-      return finding(rule, {...this.process.subject, place, count, action, stack});
-    });
   }
 }
 
@@ -143,9 +110,9 @@ function* grownIn(site: ProcessSite, trial: Trial): Fiber<Subject[] | undefined>
       if (!stillRuns(subject.process)) continue;
       const holdings = yield* subject.read(site);
       if (holdings === undefined) return undefined;
-      subject.add(holdings, count);
+      subject.readings.add(holdings, count);
     }
-    subjects = subjects.filter(({process, growth}) => stillRuns(process) && (at === 0 || growth.size > 0));
+    subjects = subjects.filter(({process, readings}) => stillRuns(process) && (at === 0 || readings.growth.size > 0));
     if (subjects.length === 0) break;
   }
   return subjects;
@@ -164,7 +131,7 @@ function* leaksIn(site: ProcessSite, trial: Trial): Fiber<LeaksResult> {
       if (!stillRuns(process) || (process.subject.member !== undefined) !== isOfMembers) continue;
       const last = yield* subject.read(site);
       if (last === undefined) isComplete = false;
-      else findings.push(...subject.findings(last));
+      else findings.push(...subject.readings.findings(last, process.subject, describe(trial)));
     }
   };
   yield* judge(false);

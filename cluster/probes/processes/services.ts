@@ -1,9 +1,9 @@
 // cluster/probes/processes/services.ts: in a healthy cluster, every service of every member must make progress. Each gets the
 // shortest use that needs its own goroutines: a watch an event, and a lock a waiter to which it is handed over.
+
 import {type Fiber, sleepUs, until} from '../../../base/env/fiber.ts';
-import {SECOND_US} from '../../../base/time-units.ts';
-import {type Finding, finding} from '../../../history/findings/finding.ts';
-import {goroutinesText, handles, stuckGoroutines} from '../../evidence/go-stacks.ts';
+import {serviceHangs} from '../../../checkers/processes/hangs.ts';
+import type {Finding} from '../../../history/findings/finding.ts';
 import {votersOf} from '../experiments/reset.ts';
 import type {ProcessSite} from './site.ts';
 import {Use, unfinishedAmong} from './use.ts';
@@ -62,8 +62,7 @@ function* hangsAmong(all: readonly Tried[], site: ProcessSite): Fiber<Finding[]>
   const firsts = hanging.filter((one) => one === hanging.find(({use}) => use.member === one.use.member));
   const findings = firsts.map(({service, use: {member, rpc}}) => {
     const goroutines = port.machines?.machine(member).inspector.process?.goroutines();
-    const stack = goroutinesText(stuckGoroutines(goroutines, handles(rpc)));
-    return finding('service-hangs', {member, service, rpc, seconds: waits.patienceUs / SECOND_US, stack});
+    return serviceHangs({member, service, rpc}, waits.patienceUs, goroutines);
   });
   for (const {fiber} of hanging) fiber.cancel();
   return findings;

@@ -1,13 +1,9 @@
 // cluster/probes/processes/shutdown.ts: whatever a member has been through, it exits when it is told to.
-import {after, condition, type Fiber, select} from '../../../base/env/fiber.ts';
-import {SECOND_US} from '../../../base/time-units.ts';
-import {type Finding, finding} from '../../../history/findings/finding.ts';
-import type {Goroutine} from '../../../sim/inspection.ts';
-import {goroutinesText, stuckGoroutines} from '../../evidence/go-stacks.ts';
-import type {ProcessSite} from './site.ts';
 
-/** etcd: HandleInterrupts in pkg/osutil. */
-const handlesSignal = ({createdBy}: Goroutine): boolean => createdBy.name.startsWith('osutil.');
+import {after, condition, type Fiber, select} from '../../../base/env/fiber.ts';
+import {shutdownHangs} from '../../../checkers/processes/hangs.ts';
+import type {Finding} from '../../../history/findings/finding.ts';
+import type {ProcessSite} from './site.ts';
 
 export function* tryShutdown({env, port, members, waits}: ProcessSite, name: string): Fiber<Finding[]> {
   // etcd gives the transfer of its leadership a request timeout, and then each of its servers.
@@ -18,6 +14,5 @@ export function* tryShutdown({env, port, members, waits}: ProcessSite, name: str
   yield* select(env, {ended: condition(members.ended, () => !member.isUp), late: after(env.clock, patienceUs)});
   if (!member.isUp) return [];
   const goroutines = port.machines?.machine(name).inspector.process?.goroutines();
-  const stack = goroutinesText(stuckGoroutines(goroutines, handlesSignal));
-  return [finding('shutdown-hangs', {member: name, seconds: patienceUs / SECOND_US, stack})];
+  return [shutdownHangs(name, patienceUs, goroutines)];
 }

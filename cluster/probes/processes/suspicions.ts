@@ -1,11 +1,11 @@
 // cluster/probes/processes/suspicions.ts: what a process still holds when all clients have left, and should not need. No baseline
 // says what is usual, so this is generous: only the repetition of the actions decides.
 import type {Fiber} from '../../../base/env/fiber.ts';
+import type {Opened} from '../../../base/go-process.ts';
 import {groupBy} from '../../../base/group-by.ts';
-import type {Opened} from '../../../sim/inspection.ts';
-import {isOfEtcd} from '../../evidence/go-stacks.ts';
+import {isOfEtcd} from '../../../checkers/processes/go-stacks.ts';
+import {boundOf, holderOf} from '../../../checkers/processes/holders.ts';
 import type {Action, ActionLog, Period} from './action-log.ts';
-import {boundOf, holderOf} from './holders.ts';
 import {gaugesOf, scaleOf} from './holdings.ts';
 import type {Examined, ProcessSite} from './site.ts';
 

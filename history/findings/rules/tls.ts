@@ -1,4 +1,4 @@
-// history/findings/rules/tls.ts: the rules for whom the listeners of a member serve. cluster/clients/tls/expectations.ts has the
+// history/findings/rules/tls.ts: the rules for whom the listeners of a member serve. checkers/tls/expectations.ts has the
 // source of each reason to refuse a caller.
 import {type Names, rule, withDetail} from '../rule.ts';
 

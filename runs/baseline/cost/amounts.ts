@@ -1,8 +1,8 @@
 // runs/baseline/cost/amounts.ts: what has happened between two readings of the meters.
 
+import {add, heapChange} from '../../../checkers/processes/growth.ts';
+import {type Holder, holderOf, type Stack} from '../../../checkers/processes/holders.ts';
 import type {Reading} from '../../../cluster/probes/experiments/meters.ts';
-import {add, heapChange} from '../../../cluster/probes/processes/growth.ts';
-import {type Holder, holderOf, type Stack} from '../../../cluster/probes/processes/holders.ts';
 import type {Measure} from '../../../reports/baseline/cost-summary.ts';
 
 export type {Stack};

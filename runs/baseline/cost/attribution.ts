@@ -1,6 +1,7 @@
 // runs/baseline/cost/attribution.ts: the functions and lines that account for a difference in memory or goroutines.
+
+import type {GoFrame} from '../../../base/go-process.ts';
 import type {CostPlace} from '../../../reports/baseline/cost-summary.ts';
-import type {GoFrame} from '../../../sim/function-traps.ts';
 import {spellingsOf} from '../../../sim/linux/executable/go-lines.ts';
 import {nameOfLine} from '../../../sim/linux/traps/stall-places.ts';
 import type {ChangedLine} from '../change/change.ts';

@@ -2,8 +2,8 @@
 
 import {must} from '../../../base/assert.ts';
 import type {Fiber} from '../../../base/env/fiber.ts';
+import {add, steadyGrowth} from '../../../checkers/processes/growth.ts';
 import type {Meters} from '../../../cluster/probes/experiments/meters.ts';
-import {add, steadyGrowth} from '../../../cluster/probes/processes/growth.ts';
 import {SETTLE} from '../../../scenarios/search/space/moves.ts';
 import {RAFT_SNAPSHOT} from '../experiments/actions/events.ts';
 import type {Draft} from '../experiments/draft.ts';

@@ -1,8 +1,8 @@
 // runs/baseline/cost/pprof.ts: the memory or the goroutines of one action as a profile that `go tool pprof` opens without the binary.
 import {gzipSync} from 'node:zlib';
 import {Function as GoFunction, Line, Location, Profile, Sample, StringTable, ValueType} from 'pprof-format';
+import type {GoFrame} from '../../../base/go-process.ts';
 import type {Measure} from '../../../reports/baseline/cost-summary.ts';
-import type {GoFrame} from '../../../sim/function-traps.ts';
 import type {ByStack} from './amounts.ts';
 
 /** The names are those of Go's own profiles. */

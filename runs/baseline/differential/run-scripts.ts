@@ -3,7 +3,7 @@
 
 import {must} from '../../../base/assert.ts';
 import {InputError} from '../../../base/input-error.ts';
-import {driverEventIn} from '../../../cluster/clients/intermediary/driver-events.ts';
+import {driverEventIn} from '../../../cluster/clients/intermediary/driver-lines.ts';
 import type {FileCall} from '../../../cluster/probes/experiments/file-calls.ts';
 import {Observations, type Observed, observe} from '../../../cluster/probes/experiments/observations.ts';
 import type {ExperimentRun} from '../../../cluster/probes/experiments/trial.ts';

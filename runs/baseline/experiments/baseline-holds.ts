@@ -1,8 +1,8 @@
 // runs/baseline/experiments/baseline-holds.ts: where to hold the baseline, to see whether it can do what a hold of the build has shown.
 // Lines move between builds, so these are all lines that the held move passes in the same functions.
 
+import type {GoFrame} from '../../../base/go-process.ts';
 import {SETTLE} from '../../../scenarios/search/space/moves.ts';
-import type {GoFrame} from '../../../sim/function-traps.ts';
 import {parseLine} from '../../../sim/linux/traps/stall-places.ts';
 import {type Draft, inOrder, type Pair, type Place} from './draft.ts';
 import type {Lab} from './lab.ts';

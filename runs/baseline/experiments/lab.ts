@@ -1,6 +1,7 @@
 // runs/baseline/experiments/lab.ts: makes experiments on one build. Those that need the same cluster share one run, for as long as they
 // leave it usable.
 import {must} from '../../../base/assert.ts';
+import type {GoFrame} from '../../../base/go-process.ts';
 import {groupBy} from '../../../base/group-by.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {EXPERIMENTS, type Experiment, type Move} from '../../../cluster/probes/experiments/experiment-schema.ts';
@@ -17,7 +18,6 @@ import {callFilter} from '../../../scenarios/search/constraints.ts';
 import {pause} from '../../../scenarios/search/space/moves.ts';
 import {clusterFieldsOf, nameOfSetting, timerUsOf} from '../../../scenarios/search/space/settings.ts';
 import {numberedBuild, versionOf} from '../../../server-core/release/release.ts';
-import type {GoFrame} from '../../../sim/function-traps.ts';
 import {problemsOf, timeOf} from '../runs/judge-pair.ts';
 import {SNAPSHOT_LIMITS} from './actions/events.ts';
 import {AUTHENTICATION} from './actions/histories.ts';

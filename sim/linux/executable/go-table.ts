@@ -2,7 +2,7 @@
 // table for stack traces, so stripped binaries have it too. The layouts are those of debug/gosym and runtime/symtab.go.
 
 import {statSync} from 'node:fs';
-import type {GoFrame} from '../../function-traps.ts';
+import type {GoFrame} from '../../../base/go-process.ts';
 import {get64} from '../calls/abi.ts';
 import type {Instruction} from '../processors/processor.ts';
 import type {Code, FunctionTable, GoFunction} from '../processors/program.ts';

@@ -2,8 +2,7 @@
 // request for a profile, that needs no flag, works in a process that hangs, and lets the run go on unchanged.
 // go: g, gobuf and allgs in runtime/runtime2.go and runtime/proc.go.
 
-import type {GoFrame} from '../../function-traps.ts';
-import type {Goroutine} from '../../inspection.ts';
+import type {GoFrame, Goroutine} from '../../../base/go-process.ts';
 import {E, get64, getWord, PAGE_BYTES} from '../calls/abi.ts';
 import {goMinorOf} from '../executable/go-build.ts';
 import type {GoTable} from '../executable/go-table.ts';

@@ -1,9 +1,9 @@
 // sim/linux/go-runtime/go-heap.ts: reads Go's profile of the heap from the memory of a stopped process. Asking the process for it would
 // allocate, and so change the counts. go: bucket, memRecord and mbuckets in runtime/mprof.go.
 
+import type {GoFrame, HeapReading, HeapSite} from '../../../base/go-process.ts';
 import {MissingProgram} from '../../../base/input-error.ts';
-import type {GoFrame} from '../../function-traps.ts';
-import type {Heap, HeapReading, HeapSite} from '../../meter.ts';
+import type {Heap} from '../../meter.ts';
 import {get64, PAGE_BYTES, words} from '../calls/abi.ts';
 import {goMinorOf} from '../executable/go-build.ts';
 import type {GoTable} from '../executable/go-table.ts';

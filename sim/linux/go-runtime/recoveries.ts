@@ -1,6 +1,6 @@
 // sim/linux/go-runtime/recoveries.ts: notices the panics from which a process recovers. etcd's HTTP servers discard their
 // log of those, so nothing else shows them. The two breakpoints change neither the virtual time nor the digest.
-import type {GoFrame} from '../../function-traps.ts';
+import type {GoFrame} from '../../../base/go-process.ts';
 import {setWord} from '../calls/abi.ts';
 import {framesOf, tableOf} from '../executable/go-table.ts';
 import {HOST} from '../processors/processors.ts';

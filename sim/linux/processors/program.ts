@@ -1,5 +1,5 @@
 // sim/linux/processors/program.ts: what the code for a processor may ask about a program. elf-file.ts and go-table.ts answer it.
-import type {GoFrame} from '../../function-traps.ts';
+import type {GoFrame} from '../../../base/go-process.ts';
 
 /** Machine code at its address. */
 export interface Code {

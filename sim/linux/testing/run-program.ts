@@ -1,7 +1,9 @@
 // sim/linux/testing/run-program.ts: one run of a small Go program. Both its description and its result are plain data, so
 // that it can also happen on another computer.
+
+import type {GoFrame} from '../../../base/go-process.ts';
 import type {ScheduleVersion} from '../../../base/schedule-version.ts';
-import type {GoFrame, TrapAction} from '../../function-traps.ts';
+import type {TrapAction} from '../../function-traps.ts';
 import type {Machine} from '../../machine.ts';
 import {World} from '../../world.ts';
 import {withDebugger} from '../debugger/attach.ts';

@@ -1,6 +1,6 @@
 // sim/linux/traps/corresponding-lines.ts: which line of another build stands at the place of a line of this one. The lines of a
 // function are aligned by what they call, so no source is needed.
-import type {GoFrame} from '../../function-traps.ts';
+import type {GoFrame} from '../../../base/go-process.ts';
 import type {GoFunction} from '../executable/go-table.ts';
 import type {FunctionSpec} from '../supervision.ts';
 import {ownLinesOf} from './stall-places.ts';

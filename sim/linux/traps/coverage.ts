@@ -2,7 +2,7 @@
 // breakpoint that is removed at its first hit, in all processes, or later if its hits are counted. That takes no virtual
 // time, so a run is the same with and without it.
 
-import type {GoFrame} from '../../function-traps.ts';
+import type {GoFrame} from '../../../base/go-process.ts';
 import type {GoFunction, GoTable} from '../executable/go-table.ts';
 import {HOST} from '../processors/processors.ts';
 

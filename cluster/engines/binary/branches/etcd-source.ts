@@ -1,7 +1,7 @@
 // cluster/engines/binary/branches/etcd-source.ts: the code of etcd's server and of clientv3 in a binary, with the source of each instruction.
 import {posix} from 'node:path';
 import {must} from '../../../../base/assert.ts';
-import type {GoFrame} from '../../../../sim/function-traps.ts';
+import type {GoFrame} from '../../../../base/go-process.ts';
 import {type FlowBlock, flowOf} from '../../../../sim/linux/executable/go-flow.ts';
 import type {GoFunction, GoTable} from '../../../../sim/linux/executable/go-table.ts';
 import type {DataFlow, Instruction} from '../../../../sim/linux/processors/processor.ts';

@@ -1,6 +1,6 @@
-// cluster/probes/processes/growth.ts: what tells a leak from a pool or a cache: it keeps growing while the same actions are repeated.
+// checkers/processes/growth.ts: what tells a leak from a pool or a cache: it keeps growing while the same actions are repeated.
 // The search and the costs of a pull request both judge by this.
-import type {HeapReading} from '../../../sim/meter.ts';
+import type {HeapReading} from '../../base/go-process.ts';
 import type {Stack} from './holders.ts';
 
 export function add<Key>(sums: Map<Key, number>, key: Key, more: number): void {

@@ -1,6 +1,7 @@
-// cluster/clients/intermediary/promises/promise.ts: what the rules for clientv3's own promises have in common.
-import type {Finding} from '../../../../history/findings/finding.ts';
-import type {DriverEvent} from '../driver-events.ts';
+// checkers/client/promise.ts: what the rules for clientv3's own promises have in common.
+
+import type {DriverEvent} from '../../history/driver-events.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 
 /** The facts that each of their findings has. */
 export interface Moment {

@@ -1,6 +1,7 @@
-// cluster/clients/intermediary/promises/endpoints.ts: an open watch channel or resolver of the package naming catches up with List.
-import {type Finding, finding} from '../../../../history/findings/finding.ts';
-import type {DriverEvent} from '../driver-events.ts';
+// checkers/client/endpoints.ts: an open watch channel or resolver of the package naming catches up with List.
+
+import type {DriverEvent} from '../../history/driver-events.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {ClientPromise, Moment} from './promise.ts';
 
 export class Endpoints implements ClientPromise {

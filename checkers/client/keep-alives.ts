@@ -1,8 +1,8 @@
-// cluster/clients/intermediary/promises/keep-alives.ts: KeepAlive and a session renew their lease for as long as the application
+// checkers/client/keep-alives.ts: KeepAlive and a session renew their lease for as long as the application
 // wants that, and no longer.
-import {SECOND_US} from '../../../../base/time-units.ts';
-import {type Finding, finding} from '../../../../history/findings/finding.ts';
-import type {DriverEvent} from '../driver-events.ts';
+import {SECOND_US} from '../../base/time-units.ts';
+import type {DriverEvent} from '../../history/driver-events.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {ClientPromise, DriverTime, Moment} from './promise.ts';
 
 /** The client looks twice a second for leases that are due. */

@@ -1,7 +1,7 @@
-// cluster/clients/intermediary/promises/lease-keys.ts: TimeToLive gives the application the keys that it has asked for.
-import {describeBytes} from '../../../../base/byte-string.ts';
-import {finding} from '../../../../history/findings/finding.ts';
-import type {DriverEventOf} from '../driver-events.ts';
+// checkers/client/lease-keys.ts: TimeToLive gives the application the keys that it has asked for.
+import {describeBytes} from '../../base/byte-string.ts';
+import type {DriverEventOf} from '../../history/driver-events.ts';
+import {finding} from '../../history/findings/finding.ts';
 import type {ClientPromise} from './promise.ts';
 
 const textOf = ({asked, keys = []}: DriverEventOf<'lease-keys'>['member']): string =>

@@ -1,20 +1,13 @@
-// cluster/clients/intermediary/promises/client-promises.ts: judges one process of the driver by what the documentation of clientv3
-// and of its package concurrency promises. history/findings/rules/client.ts has the source of each rule.
-import {SECOND_US} from '../../../../base/time-units.ts';
-import type {Finding} from '../../../../history/findings/finding.ts';
-import {type Phases, waitUntil} from '../../../control/end/phases.ts';
-import type {ClusterPort} from '../../../port.ts';
-import type {DriverEvent} from '../driver-events.ts';
-import {Caches} from './caches.ts';
-import {Cancellations} from './cancellations.ts';
-import {Endpoints} from './endpoints.ts';
-import {KeepAlives} from './keep-alives.ts';
-import {LEASE_KEYS} from './lease-keys.ts';
-import {Ordering} from './ordering.ts';
-import type {ClientPromise, DriverTime, Moment} from './promise.ts';
-import {Reconnections} from './reconnections.ts';
-import {RETRIES} from './retries.ts';
-import {Watches} from './watches.ts';
+// cluster/clients/intermediary/client-promises.ts: gives the events of one process of the driver to checkers/client/,
+// and at the end of a run waits until the client has had the time to keep its promises.
+
+import {SECOND_US} from '../../../base/time-units.ts';
+import type {ClientPromise, DriverTime, Moment} from '../../../checkers/client/promise.ts';
+import {promisesOf} from '../../../checkers/client/promises.ts';
+import type {DriverEvent} from '../../../history/driver-events.ts';
+import type {Finding} from '../../../history/findings/finding.ts';
+import {type Phases, waitUntil} from '../../control/end/phases.ts';
+import type {ClusterPort} from '../../port.ts';
 
 /** The client needs 12 s to notice a dead connection, and a call that it has to finish can wait on one. */
 const PATIENCE_US = 30 * SECOND_US;
@@ -29,17 +22,7 @@ export class ClientPromises {
   constructor(port: Pick<ClusterPort, 'nowUs' | 'recorder'>, time: DriverTime) {
     this.port = port;
     this.time = time;
-    this.promises = [
-      RETRIES,
-      new Reconnections(),
-      new Watches(),
-      new KeepAlives(time),
-      new Cancellations(),
-      new Ordering(),
-      new Endpoints(),
-      new Caches(),
-      LEASE_KEYS,
-    ];
+    this.promises = promisesOf(time);
   }
 
   /** The faults have ended. */

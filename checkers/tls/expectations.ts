@@ -1,8 +1,11 @@
-// cluster/clients/tls/expectations.ts: whether the settings of a member refuse a caller. The sources are `etcd --help` for each
+// checkers/tls/expectations.ts: whether the settings of a member refuse a caller. The sources are `etcd --help` for each
 // flag that is named, and the page "Transport security model" of etcd's documentation.
-import {CALLERS_HOST, type Offer, VERSIONS} from './callers.ts';
-import {type Certificate, issuersOf, trustedBy} from './certificate.ts';
-import {type Side, settingsOf, type Tls} from './tls-schema.ts';
+
+import type {Moment} from '../../history/tls/attempt.ts';
+import {CALLERS_HOST, type Offer} from '../../history/tls/attempt.ts';
+import {type Certificate, issuersOf, trustedBy} from '../../history/tls/certificate.ts';
+import type {TlsSettings} from '../../history/tls/settings.ts';
+import {type Side, settingsOf, VERSIONS} from '../../history/tls/settings.ts';
 
 /** By the names that findings have in their details. */
 export const REFUSALS = {
@@ -22,15 +25,7 @@ export const REFUSALS = {
 
 export type Refusal = keyof typeof REFUSALS;
 
-/** What can change while a member runs. */
-export interface Moment {
-  /** On the member's own clock. */
-  readonly wallMs: number;
-  /** The serial numbers in the CRL of the listener. */
-  readonly revoked: readonly number[];
-}
-
-function handshakeRefusal(tls: Tls, {minVersion, maxVersion, cipherSuite}: Offer): Refusal | undefined {
+function handshakeRefusal(tls: TlsSettings, {minVersion, maxVersion, cipherSuite}: Offer): Refusal | undefined {
   const highest = Math.min(maxVersion, VERSIONS[tls.maxVersion ?? 'TLS1.3']);
   if (highest < Math.max(minVersion, VERSIONS[tls.minVersion ?? 'TLS1.2'])) return 'version';
   // The suites of TLS 1.3 cannot be configured. Go: tls.Config.CipherSuites.
@@ -38,7 +33,12 @@ function handshakeRefusal(tls: Tls, {minVersion, maxVersion, cipherSuite}: Offer
   return isLimited && tls.cipherSuites?.every((one) => one !== cipherSuite) ? 'cipher suite' : undefined;
 }
 
-function certificateRefusal(tls: Tls, side: Side, own: Certificate, {wallMs, revoked}: Moment): Refusal | undefined {
+function certificateRefusal(
+  tls: TlsSettings,
+  side: Side,
+  own: Certificate,
+  {wallMs, revoked}: Moment,
+): Refusal | undefined {
   const {hasCrl, hostnames, commonNames} = settingsOf(tls, side);
   const {hosts, notBeforeMs = wallMs, notAfterMs = wallMs} = own;
   const issuers = issuersOf(own);
@@ -55,7 +55,7 @@ function certificateRefusal(tls: Tls, side: Side, own: Certificate, {wallMs, rev
 }
 
 /** For a listener with TLS. Undefined: it must serve the caller. */
-export function refusalOf(tls: Tls, side: Side, offer: Offer | undefined, moment: Moment): Refusal | undefined {
+export function refusalOf(tls: TlsSettings, side: Side, offer: Offer | undefined, moment: Moment): Refusal | undefined {
   if (offer === undefined) return 'plain text';
   const refusal = handshakeRefusal(tls, offer);
   // A file of trusted CAs is enough to demand a certificate. etcd: transport.TLSInfo.ServerConfig.

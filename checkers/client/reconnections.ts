@@ -1,6 +1,7 @@
-// cluster/clients/intermediary/promises/reconnections.ts: clientv3 waits before it opens a stream again that is unavailable.
-import {type Finding, finding} from '../../../../history/findings/finding.ts';
-import type {DriverEvent} from '../driver-events.ts';
+// checkers/client/reconnections.ts: clientv3 waits before it opens a stream again that is unavailable.
+
+import type {DriverEvent} from '../../history/driver-events.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import {type ClientPromise, type Moment, rpcOf} from './promise.ts';
 
 /** After so many failures, each backoff of the client is longer than ten times that pause. */

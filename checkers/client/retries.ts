@@ -1,8 +1,7 @@
-// cluster/clients/intermediary/promises/retries.ts: which calls clientv3 repeats, and which it must not.
-import {type Finding, finding} from '../../../../history/findings/finding.ts';
-import {effectOf} from '../../../../server-core/client/effects.ts';
-import {NEEDS_TOKEN} from '../../../protocol/generator/bindings.ts';
-import type {DriverEventOf} from '../driver-events.ts';
+// checkers/client/retries.ts: which calls clientv3 repeats, and which it must not.
+
+import type {DriverEventOf} from '../../history/driver-events.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import {type ClientPromise, type Moment, rpcOf} from './promise.ts';
 
 /** A second execution changes something again, or fails because of the first. */
@@ -12,7 +11,7 @@ const READS = /^KV\/Range$|^Lease\/Lease(TimeToLive|Leases)$|^Cluster\/MemberLis
 
 function repeated({method, error}: DriverEventOf<'repeated'>, now: Moment): Finding | undefined {
   const rpc = rpcOf(method);
-  if (!UNSAFE.test(rpc) || (error !== null && effectOf({kind: 'error', ...error}) === 'none')) return undefined;
+  if (!UNSAFE.test(rpc) || error?.effect === 'none') return undefined;
   return finding('write-repeated', {...now, rpc, firstError: error?.message});
 }
 
@@ -21,7 +20,7 @@ function failed(event: DriverEventOf<'failed'>, now: Moment): Finding | undefine
   const facts = {...now, rpc: rpcOf(method), error: error.message};
   // If the client has logged in, the error may be that of the login.
   if (loginCount > 0) return undefined;
-  if (hasUser && NEEDS_TOKEN.test(error.message)) return finding('token-not-renewed', facts);
+  if (hasUser && error.kind === 'needs-token') return finding('token-not-renewed', facts);
   const isGivenUp = READS.test(facts.rpc) && error.code === 'Unavailable' && attemptCount === 1;
   return isGivenUp ? finding('read-not-repeated', facts) : undefined;
 }

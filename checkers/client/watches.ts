@@ -1,12 +1,12 @@
-// cluster/clients/intermediary/promises/watches.ts: a watch of clientv3 lasts until the application cancels it, and no longer.
-import {type Finding, finding} from '../../../../history/findings/finding.ts';
-import {ERR_NO_LEADER} from '../../../../server-core/rpctypes/errors.ts';
-import type {DriverEvent, DriverEventOf} from '../driver-events.ts';
+// checkers/client/watches.ts: a watch of clientv3 lasts until the application cancels it, and no longer.
+
+import type {DriverEvent, DriverEventOf} from '../../history/driver-events.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {ClientPromise, Moment} from './promise.ts';
 
 function closed({error, requiresLeader}: DriverEventOf<'watch-closed'>, now: Moment): Finding | undefined {
   if (error === null) return finding('watch-closed-silently', now);
-  const isRecoverable = error.code === 'Unavailable' && !(requiresLeader && error.message === ERR_NO_LEADER.message);
+  const isRecoverable = error.code === 'Unavailable' && !(requiresLeader && error.kind === 'no-leader');
   return isRecoverable ? finding('watch-not-resumed', {...now, error: error.message}) : undefined;
 }
 

@@ -1,9 +1,9 @@
 import {describe, expect, it} from 'vitest';
-import {CLIENT_RULES} from '../../../../history/findings/rules/client.ts';
-import {HeldTime} from '../../../../sim/held-time.ts';
-import {Recorder} from '../../../evidence/recorder.ts';
-import {driverEventIn} from '../driver-events.ts';
+import {CLIENT_RULES} from '../../../history/findings/rules/client.ts';
+import {HeldTime} from '../../../sim/held-time.ts';
+import {Recorder} from '../../evidence/recorder.ts';
 import {ClientPromises} from './client-promises.ts';
+import {driverEventIn} from './driver-lines.ts';
 
 const PUT = '/etcdserverpb.KV/Put';
 const RANGE = '/etcdserverpb.KV/Range';

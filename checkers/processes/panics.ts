@@ -1,5 +1,5 @@
-// cluster/probes/processes/panics.ts: which of the panics that a process has recovered from are mistakes.
-import type {GoFrame} from '../../../sim/function-traps.ts';
+// checkers/processes/panics.ts: which of the panics that a process has recovered from are mistakes.
+import type {GoFrame} from '../../base/go-process.ts';
 
 /** These expect a nil pointer in a value that they print. go: catchPanic in fmt. */
 const PRINTS_VALUE = /^fmt\.\(\*pp\)\.handleMethods$|^zapcore\.encode(?:Stringer|Error)$/;

@@ -1,7 +1,8 @@
 import {describe, expect, it} from 'vitest';
+import {judgeAttempt} from '../../../checkers/tls/judge-attempt.ts';
+import type {Circumstances, Result} from '../../../history/tls/attempt.ts';
 import {attemptsOf} from './attempts.ts';
 import {Holders} from './holders.ts';
-import {type Circumstances, judgeAttempt, type Result} from './judge-attempt.ts';
 import {type CallerName, CIPHER_SUITES, type Tls} from './tls-schema.ts';
 
 const MUTUAL: Tls = {clientAuth: 'required', peerAuth: 'required'};

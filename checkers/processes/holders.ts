@@ -1,6 +1,6 @@
-// cluster/probes/processes/holders.ts: the one table of what a process may keep after its clients have left. Each holder has a
+// checkers/processes/holders.ts: the one table of what a process may keep after its clients have left. Each holder has a
 // bound, and whatever exceeds that bound can be a leak, wherever it was created. docs/processes.md shows this table.
-import type {GoFrame} from '../../../sim/function-traps.ts';
+import type {GoFrame} from '../../base/go-process.ts';
 
 /** The innermost frame first. The stack of a goroutine ends with its `go` statement. */
 export type Stack = readonly GoFrame[];

@@ -1,6 +1,7 @@
-// cluster/clients/intermediary/promises/cancellations.ts: what the application has given up comes to an end.
-import {type Finding, finding} from '../../../../history/findings/finding.ts';
-import type {DriverEvent} from '../driver-events.ts';
+// checkers/client/cancellations.ts: what the application has given up comes to an end.
+
+import type {DriverEvent} from '../../history/driver-events.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import {type ClientPromise, type Moment, rpcOf} from './promise.ts';
 
 /** The driver reports what has not ended 200 ms after its context. */

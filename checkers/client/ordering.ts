@@ -1,6 +1,7 @@
-// cluster/clients/intermediary/promises/ordering.ts: the revisions that the package ordering returns never go back.
-import {type Finding, finding} from '../../../../history/findings/finding.ts';
-import type {DriverEvent} from '../driver-events.ts';
+// checkers/client/ordering.ts: the revisions that the package ordering returns never go back.
+
+import type {DriverEvent} from '../../history/driver-events.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import {type ClientPromise, type Moment, rpcOf} from './promise.ts';
 
 export class Ordering implements ClientPromise {

@@ -1,8 +1,8 @@
-// cluster/evidence/go-stacks.ts: stacks of running Go programs for findings, in the form in which Go prints them.
+// checkers/processes/go-stacks.ts: stacks of running Go programs for findings, in the form in which Go prints them.
+
+import type {GoFrame, Goroutine} from '../../base/go-process.ts';
 import {groupBy} from '../../base/group-by.ts';
 import {plainFunctionName} from '../../history/findings/crash-site.ts';
-import type {GoFrame} from '../../sim/function-traps.ts';
-import type {Goroutine} from '../../sim/inspection.ts';
 
 const STACKS_SHOWN = 8;
 const FRAMES_SHOWN = 24;

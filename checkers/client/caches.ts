@@ -1,6 +1,7 @@
-// cluster/clients/intermediary/promises/caches.ts: a cache becomes ready again when the faults are over.
-import {type Finding, finding} from '../../../../history/findings/finding.ts';
-import type {DriverEvent} from '../driver-events.ts';
+// checkers/client/caches.ts: a cache becomes ready again when the faults are over.
+
+import type {DriverEvent} from '../../history/driver-events.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {ClientPromise, Moment} from './promise.ts';
 
 export class Caches implements ClientPromise {

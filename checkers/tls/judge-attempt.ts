@@ -1,45 +1,11 @@
-// cluster/clients/tls/judge-attempt.ts: the check of one request of a caller. A fault can keep a caller from being served, but no
+// checkers/tls/judge-attempt.ts: the check of one request of a caller. A fault can keep a caller from being served, but no
 // fault explains an answer to a caller whom the settings refuse.
-import {type Finding, finding} from '../../../history/findings/finding.ts';
-import type {Offer} from './callers.ts';
-import {type Moment, REFUSALS, refusalOf} from './expectations.ts';
-import {isOfGateway, type Listener, REQUESTS, type RequestName} from './listeners.ts';
-import type {CallerName, Tls} from './tls-schema.ts';
 
-export interface Attempt {
-  readonly member: string;
-  readonly caller: CallerName;
-  readonly listener: Listener;
-  readonly request: RequestName;
-  /** Undefined: it does not use TLS. */
-  readonly offer: Offer | undefined;
-}
-
-/** As driver/callers.go prints it. */
-export interface Result {
-  /** Of HTTP. 0: there was no response. */
-  readonly status: number;
-  /** Empty unless a server of gRPC has answered. */
-  readonly grpcStatus: string;
-  /** The error of the connection, or that in the response. */
-  readonly error: string;
-  /** Of the certificate that the member has presented. 0: there was none, or a session was resumed. */
-  readonly serial: number;
-}
-
-/** What was true at some time between the beginning of an attempt and its result. */
-export interface Circumstances {
-  /** The earliest and the latest. None: a fault has set the member's clock, so the times between them are not known. */
-  readonly moments: readonly Moment[];
-  /** Of the certificates that the listener's file has had. */
-  readonly serials: readonly number[];
-  /** No fault lasted, and the member served clients. */
-  readonly isCalm: boolean;
-  /** The gateway is a client of its own member, and pauses after that has refused its certificate. */
-  readonly hasGatewayPaused: boolean;
-  /** Authentication was enabled all the time. */
-  readonly hasAuth: boolean;
-}
+import {type Finding, finding} from '../../history/findings/finding.ts';
+import type {Attempt, Circumstances, Result} from '../../history/tls/attempt.ts';
+import {isOfGateway, type Listener, REQUESTS} from '../../history/tls/attempt.ts';
+import type {TlsSettings} from '../../history/tls/settings.ts';
+import {REFUSALS, refusalOf} from './expectations.ts';
 
 const OK = 200;
 const [BAD_REQUEST, NOT_FOUND, UNAVAILABLE] = [400, 404, 503];
@@ -67,13 +33,13 @@ const factsOf = ({member, caller, listener, request}: Attempt, {status, error}: 
 });
 
 /** Why the caller is not logged in as a user with permission; undefined: it is. */
-function whyNoLogin({clientAuth}: Tls, {request, offer}: Attempt): string | undefined {
+function whyNoLogin({clientAuth}: TlsSettings, {request, offer}: Attempt): string | undefined {
   if (isOfGateway(request)) return 'the gateway has no login by common name';
   if (clientAuth !== 'required') return 'a login by common name needs --client-cert-auth';
   return offer?.certificate?.commonName === 'root' ? undefined : 'its common name is no user';
 }
 
-function judgeLogin(tls: Tls, attempt: Attempt, result: Result): Finding[] {
+function judgeLogin(tls: TlsSettings, attempt: Attempt, result: Result): Finding[] {
   const why = whyNoLogin(tls, attempt);
   const facts = factsOf(attempt, result);
   if (why === undefined)
@@ -84,7 +50,7 @@ function judgeLogin(tls: Tls, attempt: Attempt, result: Result): Finding[] {
   return hasData ? [finding('certificate-login-accepted', {...facts, why})] : [];
 }
 
-function judgeAdmitted(tls: Tls, attempt: Attempt, result: Result, around: Circumstances): Finding[] {
+function judgeAdmitted(tls: TlsSettings, attempt: Attempt, result: Result, around: Circumstances): Finding[] {
   const {request, listener} = attempt;
   const facts = factsOf(attempt, result);
   if (request === 'login' || request === 'gatewayLogin') return around.hasAuth ? judgeLogin(tls, attempt, result) : [];
@@ -96,7 +62,7 @@ function judgeAdmitted(tls: Tls, attempt: Attempt, result: Result, around: Circu
   return around.isCalm || isRejected ? [finding('admitted-caller-not-served', facts)] : [];
 }
 
-export function judgeAttempt(tls: Tls, attempt: Attempt, result: Result, around: Circumstances): Finding[] {
+export function judgeAttempt(tls: TlsSettings, attempt: Attempt, result: Result, around: Circumstances): Finding[] {
   const {side} = attempt.listener;
   const {moments, serials} = around;
   const facts = factsOf(attempt, result);
