@@ -2,7 +2,8 @@
 import {expect, test} from 'vitest';
 import {BLACK_BOX, engineOf, offers, onRealMembers} from '../history/engine.ts';
 import {BLACK_BOX_OVERRIDE, binaryOverride, buildOverride, planFileOverride} from '../history/overrides.ts';
-import {PLAN_VERSION, parsePlan, releasesOf} from './plan/plan.ts';
+import {parsePlan, releasesOf} from './plan/plan.ts';
+import {PLAN_VERSION} from './plan/plan-schema.ts';
 import {planOf} from './run-scenario.ts';
 import {requireBinaries, requireRunnable} from './runnable.ts';
 import {runStored} from './testing/plans.ts';

@@ -24,14 +24,14 @@ export async function compareRunCommand(
   return exitCodeOfComparison(comparison);
 }
 
-export function exitCodeOfComparison({real, simulated, steps, differences}: WorldComparison): number {
+function exitCodeOfComparison({real, simulated, steps, differences}: WorldComparison): number {
   const found = differences.length > 0 ? 'violation' : verdictOfAll([real.verdict, simulated.verdict]);
   const ofSteps = {count: steps.length, lack: 'no step was compared', advice: 'use a scenario with steps'};
   return tellExitCode(conclude(found, ofSteps));
 }
 
 /** The report as text. */
-export function comparisonLines(
+function comparisonLines(
   {scenario}: Plan,
   seed: number,
   {real, simulated, steps, differences}: WorldComparison,

@@ -8,7 +8,7 @@ import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
 import {onBuilds, overridesFor} from '../../history/engine.ts';
 import {replayEarlier} from '../../runs/state/replay.ts';
 import {fakeSpec} from '../../runs/testing/fake-shards.ts';
-import {PLAN_VERSION} from '../../scenarios/plan/plan.ts';
+import {PLAN_VERSION} from '../../scenarios/plan/plan-schema.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
 import {withCodeAt} from '../../sim/linux/testing/changed-program.ts';
 import {newFolder} from '../testing/campaigns.ts';

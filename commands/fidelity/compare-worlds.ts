@@ -48,17 +48,13 @@ export type WorldRun = Pick<RunOutcome, 'record' | 'operator'>;
 export type BothWorlds = Readonly<Record<'real' | 'simulated', WorldRun>>;
 
 /** Runs the plan on real members, and then on simulated ones, whose steps are about the same members. */
-export async function runInBothWorlds(
-  plan: Plan,
-  etcd: Readonly<Record<string, string>>,
-  seed: number,
-): Promise<BothWorlds> {
+async function runInBothWorlds(plan: Plan, etcd: Readonly<Record<string, string>>, seed: number): Promise<BothWorlds> {
   const real = await runPlanOnBinaries(plan, etcd, {seed, comparison: {}});
   const simulated = runPlan(plan, {seed, comparison: {targets: real.operator.targets}});
   return {real, simulated};
 }
 
-export function comparisonOf({real, simulated}: BothWorlds): WorldComparison {
+function comparisonOf({real, simulated}: BothWorlds): WorldComparison {
   const steps = real.operator.seen;
   const differences = differencesOf(steps, simulated.operator.seen);
   return {real: real.record, simulated: simulated.record, steps, differences};

@@ -26,7 +26,7 @@ export interface BisectResult {
 }
 
 /** Threads that run one case on one release each. */
-export const bisectPool = (threadCount: number): Pool<BisectJob, BisectRow[]> =>
+const bisectPool = (threadCount: number): Pool<BisectJob, BisectRow[]> =>
   new Pool({program: workerNamed('bisect-worker', import.meta.url), threadCount});
 
 /** Most runs of cases take milliseconds, and their rows are small. */

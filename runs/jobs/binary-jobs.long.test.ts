@@ -11,7 +11,7 @@ import {logFilesOf} from '../../explain/repeat/member-logs.ts';
 import {onBuilds, overridesFor} from '../../history/engine.ts';
 import {planFileOverride} from '../../history/overrides.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
-import {PLAN_VERSION} from '../../scenarios/plan/plan.ts';
+import {PLAN_VERSION} from '../../scenarios/plan/plan-schema.ts';
 import {withCodeAt} from '../../sim/linux/testing/changed-program.ts';
 import {runJob} from './run-job.ts';
 

@@ -1,6 +1,6 @@
 // Which runs a small case gets in a later night, and when it has passed.
 import {expect, test} from 'vitest';
-import {PLAN_VERSION} from '../../scenarios/plan/plan.ts';
+import {PLAN_VERSION} from '../../scenarios/plan/plan-schema.ts';
 import {fakeSpec} from '../testing/fake-shards.ts';
 import {replayEarlier} from './replay.ts';
 

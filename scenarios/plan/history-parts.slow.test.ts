@@ -5,7 +5,8 @@ import {evidenceIn} from '../../cluster/control/end/judge.ts';
 import {JudgedParts} from '../../cluster/control/end/judged-parts.ts';
 import {planOf} from '../run-scenario.ts';
 import {LAGGING_FOLLOWERS} from '../testing/plans.ts';
-import {PLAN_VERSION, parsePlan} from './plan.ts';
+import {parsePlan} from './plan.ts';
+import {PLAN_VERSION} from './plan-schema.ts';
 import {planUntil} from './run-plan.ts';
 
 const PART_US = 400_000;

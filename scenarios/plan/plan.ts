@@ -10,7 +10,7 @@ import {PLAN_VERSION, planSchema} from './plan-schema.ts';
 
 export {REGISTRY_READY_US} from './plan-checks.ts';
 export type {Plan} from './plan-schema.ts';
-export {initialNames, oldestReleaseOf, PLAN_VERSION, planSchema, releasesOf} from './plan-schema.ts';
+export {initialNames, oldestReleaseOf, planSchema, releasesOf} from './plan-schema.ts';
 
 /** Returns the complete plan. Throws an InputError with all mistakes; `place` (a file, or an option) begins its message. */
 export const parsePlan = (json: unknown, place: string): Plan => parse(json, place, newPlanProblems);

@@ -1,5 +1,6 @@
 import {expect, test} from 'vitest';
-import {PLAN_VERSION, parsePlan} from './plan.ts';
+import {parsePlan} from './plan.ts';
+import {PLAN_VERSION} from './plan-schema.ts';
 import {waitsOf} from './waits.ts';
 
 const SECOND = 1_000_000;

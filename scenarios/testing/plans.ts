@@ -3,7 +3,8 @@
 import {expect} from 'vitest';
 import type {PlanOverride} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import {PLAN_VERSION, parsePlan} from '../plan/plan.ts';
+import {parsePlan} from '../plan/plan.ts';
+import {PLAN_VERSION} from '../plan/plan-schema.ts';
 import type {RunOptions} from '../plan/run-plan.ts';
 import {runPlan} from '../plan/run-plan.ts';
 import {runScenario} from '../run-scenario.ts';
