@@ -42,6 +42,7 @@ inChromium((browser) => {
       'NEW',
       'OPEN',
       'RESOLVED',
+      'What was not tested',
       'Nights',
       'What ran',
       'Can it be trusted?',
@@ -53,9 +54,19 @@ inChromium((browser) => {
       '9 of 14 nights, last 12 December',
     ]);
     expect(await browser.page.locator('.cause').last().locator('rect:not(.none)').count()).toBe(9);
-    expect((await texts('.trust > div')).join('\n')).toMatch(
-      /found after 1 run\n[\s\S]*never reached2 of 79listdisk: full/,
-    );
+    expect((await texts('.trust > div')).join('\n')).toContain('found after 1 run\n');
+  });
+
+  test('the header leads to what was not tested, where the largest gap comes first', async () => {
+    const missed = (count) => Array.from({length: count}, (_, line) => ({file: 'a.go', line}));
+    const branches = [
+      {name: 'auth', count: 4, notReached: missed(1)},
+      {name: 'wal', count: 4, notReached: missed(3)},
+    ];
+    await show({...NIGHT, trust: {...NIGHT.trust, branches}});
+    await browser.page.getByRole('link', {name: 'What was not tested'}).click();
+    expect(await texts(':target summary')).toContain('coverage points never reached: 2 of 79');
+    expect((await texts(':target li')).join('\n')).toMatch(/wal: 1 of 4.*\nauth: 3 of 4[\s\S]*disk: full/);
   });
 
   test.each([
@@ -93,7 +104,12 @@ inChromium((browser) => {
   test('an interrupted first night says so, and shows the scenarios without a run first', async () => {
     const scenarios = Array.from({length: 27}, (_, at) => scenario(`s${at}`, at === 20 ? 0 : 1));
     await show({...NIGHT, outcome: 'interrupted', causes: [], scenarios, nights: NIGHT.nights.slice(-1)}, 390);
-    expect(await texts('h1 .warn, h2')).toEqual(['INTERRUPTED', 'What ran', 'Can it be trusted?']);
+    expect(await texts('h1 .warn, h2')).toEqual([
+      'INTERRUPTED',
+      'What was not tested',
+      'What ran',
+      'Can it be trusted?',
+    ]);
     expect((await texts('tbody th')).slice(0, 2)).toEqual(['s20', 's0']);
     await browser.page.getByText('Show all 27 scenarios').click();
     expect(await texts('tbody th')).toHaveLength(27);
@@ -117,12 +133,7 @@ inChromium((browser) => {
       expect(await texts('h3')).toEqual([text]);
       expect(await browser.page.evaluate(CUT)).toEqual([]);
       const links = await browser.page.evaluate('[...document.links].map(({href}) => href)');
-      expect(links.map((href) => href.startsWith(new URL('.', browser.page.url()).href))).toEqual([
-        true,
-        true,
-        true,
-        true,
-      ]);
+      expect(links.map((href) => href.startsWith(new URL('.', browser.page.url()).href))).toEqual(Array(5).fill(true));
     }
     expect(browser.complaints).toEqual([]);
   });

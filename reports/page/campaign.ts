@@ -17,6 +17,7 @@ import {
 import {counted, grouped} from '../format.ts';
 import {causeList} from './campaign-causes.ts';
 import {costList} from './campaign-cost.ts';
+import {GAPS_TITLE, gapList, gapRows, isGap} from './campaign-gaps.ts';
 import {BOTH_BUILDS, link, runList} from './campaign-links.ts';
 import {nightBars, nightsChart} from './campaign-nights.ts';
 import {appElement, commandLine, h, readData} from './dom.ts';
@@ -26,6 +27,7 @@ const SCENARIOS_SHOWN = 8;
 
 const report = readData<CampaignReport>();
 const hasNights = report.nights.length > 1;
+const gaps = gapRows(report);
 
 appElement().append(
   h(
@@ -35,14 +37,15 @@ appElement().append(
     report.causes.length > 0 && causeList(report),
     report.change !== undefined && section('What the change does', changeList(report.change)),
     report.cost !== undefined && section('Cost', costList(report.cost)),
+    gaps.length > 0 && section(GAPS_TITLE, gapList(gaps), 'not-tested'),
     hasNights && section('Nights', nightsChart(report)),
     h('div', {class: 'columns'}, section('What ran', scenarioTable()), section('Can it be trusted?', trustList())),
     h('footer', {}, commandLine(report.command)),
   ),
 );
 
-function section(title: string, content: HTMLElement): HTMLElement {
-  return h('section', {}, h('h2', {}, title), h('div', {class: 'card'}, content));
+function section(title: string, content: HTMLElement, id?: string): HTMLElement {
+  return h('section', {id}, h('h2', {}, title), h('div', {class: 'card'}, content));
 }
 
 function header(): HTMLElement {
@@ -60,6 +63,7 @@ function header(): HTMLElement {
     h('h1', {}, h('span', {class: tone}, lead), ` ${rest}`),
     remarks.length > 0 && h('p', {}, remarks.join('; ')),
     h('p', {class: 'note'}, contextParts(report).join(' · ')),
+    gaps.length > 0 && h('p', {}, h('a', {href: '#not-tested'}, GAPS_TITLE)),
   );
 }
 
@@ -132,24 +136,14 @@ function scenarioRow({scenario, runCount, violationCount, acceptedCount, errorCo
 }
 
 function trustList(): HTMLElement {
-  const row = ({label, text, tone, items = []}: TrustRow) =>
-    h(
-      'div',
-      {},
-      h('dt', {}, label),
-      h('dd', {class: tone}, text),
-      items.length > 0 &&
-        h(
-          'dd',
-          {class: 'wide'},
-          h('details', {}, h('summary', {}, 'list'), h('ul', {}, ...items.map((item) => h('li', {}, item)))),
-        ),
-    );
+  const row = ({label, text, tone}: TrustRow) => h('div', {}, h('dt', {}, label), h('dd', {class: tone}, text));
   const {undecidedRuns = []} = report.trust;
   return h(
     'dl',
     {class: 'trust'},
-    ...trustRows(report).map(row),
+    ...trustRows(report)
+      .filter((one) => !isGap(one))
+      .map(row),
     undecidedRuns.length > 0 &&
       h(
         'div',

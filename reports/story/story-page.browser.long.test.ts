@@ -46,6 +46,7 @@ inChromium((browser) => {
     await expect.poll(activeEvent).toBe('3');
     expect(await find('.variants').textContent()).toContain('kill -9 instead of the power cut0 of 20 seeds');
     expect(await find('footer a').getAttribute('href')).toBe('run.html');
+    expect(await find('footer').textContent()).toContain('the same failure with other requests');
     expect(complaints).toEqual([]);
   });
 

@@ -1,4 +1,4 @@
-// tools/site/check.ts: reads the site of `npm run site` in Chromium: its search, its reports, and each page on a phone.
+// tools/site/check.ts: reads the site of `npm run site` in Chromium: its search, its button to copy, each link of its reports, and each page on a phone.
 // `--pictures FOLDER` also saves screenshots there.
 import {once} from 'node:events';
 import {existsSync, readFileSync} from 'node:fs';
@@ -43,6 +43,8 @@ class Reader {
     this.origin = origin;
     this.pictures = pictures;
     page.on('pageerror', ({message}) => this.problems.push(`${page.url()}: ${message}`));
+    // Chromium reports a shape that it cannot draw, such as a bar of negative height, only here.
+    page.on('console', (line) => line.type() === 'error' && this.problems.push(`${page.url()}: ${line.text()}`));
     page.on('response', (response) => response.status() === 404 && this.problems.push(`${response.url()} is missing`));
   }
 
@@ -76,10 +78,50 @@ class Reader {
       await page.goto(`${this.origin}/docs/reports.html`, {waitUntil: 'networkidle'});
       await page.getByRole('link', {name: 'Open this report'}).nth(at).click();
       await page.waitForURL('**/reports/*/index.html');
+      await this.followLinks(page.url());
+    }
+  }
+
+  /** Opens the page and, in turn, all files to which it leads. Links to other hosts stay closed. */
+  private async followLinks(first: string): Promise<void> {
+    const {page} = this;
+    const urls = new Set([first]);
+    for (const url of urls) {
+      const response = await page.goto(url);
+      if (response?.ok() !== true || !url.endsWith('.html')) continue;
       // The page's data is in a script, which textContent would count.
       const length = await page.evaluate<number>('document.body.innerText.length');
-      if (length < REPORT_LENGTH_MIN) this.problems.push(`${page.url()} is empty`);
+      if (length < REPORT_LENGTH_MIN) this.problems.push(`${url} is empty`);
+      for (const href of await page.evaluate<string[]>('[...document.links].map(({href}) => href)')) {
+        const [file = '', id] = href.split('#');
+        if (href.startsWith('blob:')) await this.download(href);
+        else if (file === url && id !== undefined && (await page.locator(`[id="${id}"]`).count()) === 0)
+          this.problems.push(`${href} is missing`);
+        else if (file.startsWith(`${this.origin}/`)) urls.add(file);
+      }
     }
+    console.log(`${new URL(first).pathname}: opened ${urls.size} files`);
+  }
+
+  private async download(href: string): Promise<void> {
+    const {page} = this;
+    const [download] = await Promise.all([page.waitForEvent('download'), page.click(`a[href="${href}"]`)]);
+    const failure = await download.failure();
+    if (failure !== null) this.problems.push(`${page.url()}: ${download.suggestedFilename()}: ${failure}`);
+  }
+
+  /** The button of an example copies its command, and neither the prompt nor the output. */
+  async copyExample(): Promise<void> {
+    const {page} = this;
+    await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+    await page.goto(this.origin, {waitUntil: 'networkidle'});
+    const block = page.locator('div[class*="language-"]', {hasText: '$ etcdsim'}).first();
+    const [command = ''] = ((await block.locator('code').textContent()) ?? '').split('\n');
+    await block.hover();
+    await block.locator('button.copy').click();
+    await block.locator('button.copied').waitFor();
+    const copied = await page.evaluate<string>('navigator.clipboard.readText()');
+    if (`$ ${copied}` !== command) this.problems.push(`the button of '${command}' copies '${copied}'`);
   }
 
   async readAll(name: string, size: typeof PHONE): Promise<void> {
@@ -111,6 +153,7 @@ await runTool('site-check', async () => {
     const reader = new Reader(await browser.newPage({viewport: LAPTOP}), `http://127.0.0.1:${address.port}`, pictures);
     await reader.stayOffline();
     await reader.search('ptrace', 'how-it-works');
+    await reader.copyExample();
     await reader.openReports();
     if (pictures !== undefined) await reader.readAll('laptop', LAPTOP);
     await reader.readAll('phone', PHONE);

@@ -1,6 +1,27 @@
 // tools/site/config.js: the settings of VitePress. main.ts calls this from a file next to the pages.
 import {slugOf} from '../docs/links.ts';
 
+const span = (value, isCopied) => ({
+  type: 'element',
+  tagName: 'span',
+  properties: isCopied ? {} : {class: 'vp-copy-ignore'},
+  children: [{type: 'text', value}],
+});
+
+/** In an example with a prompt, the button copies only the commands. A command continues after a backslash. */
+const COPY_COMMANDS = {
+  code(node) {
+    const parts = this.source.trimEnd().split(/^\$ ((?:.*\\\n)*.*)/m);
+    if (parts.length === 1) return;
+    // Outputs and commands take turns. The line break before a later command is copied too.
+    node.children = parts.flatMap((part, at) => {
+      if (at % 2 === 1) return [span('$ ', false), span(part, true)];
+      const isBetween = at > 0 && at < parts.length - 1;
+      return isBetween ? [span(part.slice(0, -1), false), span('\n', true)] : [span(part, false)];
+    });
+  },
+};
+
 /** `base`: the path below which the site is served. */
 export const configOf = (sidebar, base) => ({
   title: 'etcdsim',
@@ -12,6 +33,7 @@ export const configOf = (sidebar, base) => ({
   head: [['link', {rel: 'icon', href: 'data:,'}]],
   markdown: {
     anchor: {slugify: slugOf},
+    codeTransformers: [COPY_COMMANDS],
     config(markdown) {
       // VitePress gives only a fenced block its frame, its scroll bar and its button to copy.
       markdown.core.ruler.push('indented-commands', ({tokens}) => {

@@ -23,6 +23,9 @@ interface Report {
 
 const RELEASES = ['3.3.25', '3.4.23'] as const;
 
+/** The pages, and the records, cases, logs and lists to which they link. */
+const PUBLISHED = /\.(?:html|json|yaml|log|txt)$/;
+
 const REPORTS: readonly Report[] = [
   {
     name: 'failure',
@@ -72,7 +75,7 @@ function oldBinaries(): string[] {
 /** The cause of a known bug is named after its issue. */
 const hasOnlyKnownBugs = (causes: string): boolean => readdirSync(causes).every((name) => /^\d+$/.test(name));
 
-/** Writes the pages of each report into `target`/NAME. `work`: an empty folder. */
+/** Writes the files of each report into `target`/NAME. `work`: an empty folder. */
 export function makeReports(work: string, target: string): void {
   const [change = '', base = ''] = oldBinaries();
   const PATH = `${join(ROOT, 'bin')}${delimiter}${process.env['PATH']}`;
@@ -87,14 +90,13 @@ export function makeReports(work: string, target: string): void {
     assert(status === EXIT_VIOLATION && stdout.includes(says), `the report ${name} says ${says}`, stdout + stderr);
     assert(!needsKnownBugs || hasOnlyKnownBugs(join(cwd, 'out/causes')), `the report ${name} has only public bugs`);
     const program = nameIn({checkout: ROOT, folder: cwd, env});
-    const pages = readdirSync(join(cwd, 'out'), {recursive: true, encoding: 'utf8'}).filter((path) =>
-      path.endsWith('.html'),
-    );
-    for (const path of pages) {
-      const page = join(target, name, path);
-      const html = readFileSync(join(cwd, 'out', path), 'utf8');
-      mkdirSync(join(page, '..'), {recursive: true});
-      writeFileSync(page, html.replaceAll(program, 'etcdsim').replaceAll(`${cwd}/`, ''));
+    const files = readdirSync(join(cwd, 'out'), {recursive: true, encoding: 'utf8'});
+    for (const path of files.filter((one) => PUBLISHED.test(one))) {
+      const [from, to] = [join(cwd, 'out', path), join(target, name, path)];
+      cpSync(from, to);
+      // A record must stay as it was written, or it would not replay.
+      if (!path.endsWith('.html')) continue;
+      writeFileSync(to, readFileSync(from, 'utf8').replaceAll(program, 'etcdsim').replaceAll(`${cwd}/`, ''));
     }
     console.log(`made the report ${name}`);
   }

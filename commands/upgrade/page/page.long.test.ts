@@ -60,6 +60,7 @@ inChromium((browser) => {
     expect(await find('.move.good').count()).toBe(2);
     expect(await find('.steps h3').count()).toBe(9);
     expect(await find('.steps').textContent()).toContain(`Members: ${NAME}.`);
+    expect(await find('.steps pre + button').count()).toBe(await find('.steps pre').count());
     expect(await find('img').count()).toBe(0);
     await browser.page.getByText('Show the failure').click();
     await expect.poll(() => find('.events').textContent()).toContain('as if it had never started');

@@ -1,6 +1,6 @@
 // reports/page/answer/steps.ts: the numbered steps of a plan.
 import {type PlanLine, type PlanPart, type Script, typedLine} from '../../upgrade/upgrade-page.ts';
-import {h} from '../dom.ts';
+import {copyButton, h} from '../dom.ts';
 
 /** A string has paragraphs that say why there are none. */
 export const stepsOf = (steps: readonly PlanPart[] | string, script: Script | undefined): HTMLElement =>
@@ -43,7 +43,17 @@ function partOf({title, lines}: PlanPart, index: number): HTMLElement {
       item.lastElementChild?.append(h('span', {class: classOf(line)}, ...withBlanks(`${typedLine(line)}\n`)));
     }
   }
+  for (const code of item.querySelectorAll('pre')) addCopyButton(code);
   return h('li', {}, item);
+}
+
+/** Each block is pasted as a whole, so that a failed check stops the rest of it. */
+function addCopyButton(code: HTMLElement): void {
+  const block = h('div', {class: 'block'});
+  code.replaceWith(block);
+  block.append(code, copyButton(code, 'Copy the whole block'));
+  if (code.querySelector('mark') !== null)
+    block.after(h('p', {class: 'fill-in'}, 'Fill in what is marked before you run it.'));
 }
 
 function classOf({kind, text}: PlanLine): string {

@@ -20,7 +20,7 @@ import {
 import type {Script, Tone} from '../../upgrade/upgrade-page.ts';
 import {blockOf, section} from '../answer/blocks.ts';
 import {stepsOf} from '../answer/steps.ts';
-import {appElement, copyButton, h, readData} from '../dom.ts';
+import {appElement, h, readData} from '../dom.ts';
 import {type BarGroup, drawBars} from './bars.ts';
 
 const TONES: Readonly<Record<RecoveryAnswer['verdict'], Tone>> = {
@@ -166,18 +166,9 @@ function detailList(recovery: TriedRecovery): HTMLElement | false {
   return details.length > 0 && h('ul', {}, ...details);
 }
 
-/** Each block is pasted as a whole, so that a failed check stops the rest of it. */
 function stepsSection(): HTMLElement | false {
   if (chosen === undefined || typeof answer.steps === 'string') return false;
-  const steps = stepsOf(answer.steps, answer.download);
-  for (const code of steps.querySelectorAll('pre')) {
-    const block = h('div', {class: 'block'});
-    code.replaceWith(block);
-    block.append(code, copyButton(code, 'Copy the whole block'));
-    if (code.querySelector('mark') !== null)
-      block.after(h('p', {class: 'fill-in'}, 'Fill in what is marked before you run it.'));
-  }
-  const element = section(`Steps of ${chosen.name}`, steps);
+  const element = section(`Steps of ${chosen.name}`, stepsOf(answer.steps, answer.download));
   element.id = 'steps';
   return element;
 }

@@ -9,7 +9,7 @@ import {
   secondNote,
   unknownText,
 } from '../../story/cause-text.ts';
-import type {Story, Variant} from '../../story/story.ts';
+import {isReduced, type Story, type Variant} from '../../story/story.ts';
 import type {StoryLinks} from '../../story/story-page.ts';
 import {lastLinesTitle, OUTPUT_TITLE, OWN_ASSERTION, WARNING_TITLE} from '../../story/story-text.ts';
 import {commandLine, h} from '../dom.ts';
@@ -126,11 +126,16 @@ function variantRow({change, failed, runs, note: proof}: Variant): HTMLElement {
   );
 }
 
-export function storyFooter({run}: Story, {places, trace, debug, report, fix, bisect}: StoryLinks): HTMLElement {
+const OTHER_RUN =
+  'This page tells of the shrunk run. The original run has more actions and another timing, so it can show the same failure with other requests, keys and times.';
+
+export function storyFooter(story: Story, {places, trace, debug, report, fix, bisect}: StoryLinks): HTMLElement {
+  const {run} = story;
   return h(
     'footer',
     {},
     h('p', {}, ...places.flatMap(({label, href}, index) => [index === 0 ? '' : ' · ', h('a', {href}, label)])),
+    isReduced(story) && h('p', {}, OTHER_RUN),
     h('div', {class: 'again'}, 'Original run:', commandLine(run.command)),
     trace !== undefined && h('div', {class: 'again'}, 'Trace of the reproduction:', commandLine(trace)),
     debug !== undefined && h('div', {class: 'again'}, 'Open it in Delve:', commandLine(debug)),

@@ -136,3 +136,10 @@ test('only a message that has arrived reaches a bar, and a late one does not go 
     ['delivered', 2, 'm2'],
   ]);
 });
+
+test('a client with 60 concurrent requests has a visible bar for each', () => {
+  const [first] = lostWrite.picture.operations;
+  const operations = Array.from({length: 60}, () => ({...first, event: undefined}));
+  const layout = layoutOf({...lostWrite, picture: {...lostWrite.picture, operations}});
+  expect(layout.operations.filter(({height}) => height > 0)).toHaveLength(60);
+});

@@ -250,7 +250,8 @@ class Layout {
         x,
         width: Math.max(4, width),
         y: place.y + row * height,
-        height: rowCount === 1 ? height : height - 1,
+        // The gap between two rows must leave something of a thin bar.
+        height: rowCount === 1 ? height : Math.max(height - 1, height / 2),
         text: arrowText,
         tip,
         outcome,
