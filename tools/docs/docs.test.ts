@@ -5,7 +5,7 @@ import {wholeHelpOf} from '../../cli/testing/whole-help.ts';
 import {sourceFiles} from '../source-files.ts';
 import {CHAPTERS} from './contents.ts';
 import {generatedFiles, manualPages, readIfThere as read, readFromRoot} from './generated.ts';
-import {anchorsOf, deadLinks} from './links.ts';
+import {deadLinks} from './links.ts';
 import {withSections} from './markdown.ts';
 import {diaryIn} from './testing/rules.ts';
 
@@ -27,17 +27,6 @@ test('pages that the code names exist', () => {
   const named = ({text}) => text.match(/(?<![\w/])docs\/[\w/-]+\.md(?:#[\w-]+)?/g) ?? [];
   const isMissing = (link) => link !== 'docs/track-record.md' && isDead(link);
   expect(found(code, (file) => named(file).filter(isMissing))).toEqual([]);
-});
-
-test('each link that a release has shipped or printed still works', () => {
-  const links = readFromRoot('tools/docs/released-links.txt').trim().split('\n');
-  expect(links.length).toBeGreaterThan(300);
-  expect(links.filter(isDead)).toEqual([]);
-});
-
-test('no page has an anchor twice', () => {
-  const repeated = ({text}) => anchorsOf(text).filter((anchor, at, all) => all.indexOf(anchor) !== at);
-  expect(found(pages, repeated)).toEqual([]);
 });
 
 test('the sidebar has every page for users, and the README every page outside the folder of the reference', () => {

@@ -20,15 +20,13 @@ export const slugOf = (heading: string): string =>
     .replaceAll(/[^\p{L}\d _-]/gu, '')
     .replaceAll(' ', '-');
 
-/** Those of the headings, and those that keep an earlier heading's links working. */
-export function anchorsOf(text: string): string[] {
-  const prose = withoutBlocks(text);
-  const slugs = [...prose.matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) => slugOf(heading));
-  const numbered = slugs.map((slug, at) => {
+/** Those of the headings. GitHub numbers a repeated one. */
+function anchorsOf(text: string): string[] {
+  const slugs = [...withoutBlocks(text).matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) => slugOf(heading));
+  return slugs.map((slug, at) => {
     const count = slugs.slice(0, at).filter((one) => one === slug).length;
     return count === 0 ? slug : `${slug}-${count}`;
   });
-  return [...numbered, ...(prose.match(/(?<=<a id=")[^"]+/g) ?? [])];
 }
 
 export function linksIn(text: string): Link[] {

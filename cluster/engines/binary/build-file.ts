@@ -140,7 +140,7 @@ export function locateBuild(build: Build): string {
 export const noDriverIn = ({withoutDriver, version}: Build): SetupProblem =>
   new SetupProblem(
     printable(
-      `this run needs the Go client of etcd ${version}, but ${withoutDriver ?? 'this command does not build it'}. docs/binaries.md#build-the-driver-for-the-go-client says how to get it`,
+      `this run needs the Go client of etcd ${version}, but ${withoutDriver ?? 'this command does not build it'}. docs/reference/binaries.md#build-the-driver-for-the-go-client says how to get it`,
     ),
   );
 
