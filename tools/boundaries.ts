@@ -1,4 +1,4 @@
-// tools/boundaries.ts: `npm run boundaries -- FOLDER [NAME…]`: runs the probes of the ledger on real servers, FOLDER/RELEASE/etcd, and writes
+// tools/boundaries.ts: `npm run tool -- boundaries FOLDER [NAME…]`: runs the probes of the ledger on real servers, FOLDER/RELEASE/etcd, and writes
 // their answers to commands/fidelity/boundaries/recorded.json. A release is used if it is next to a boundary of the change, or if it is given: `NAME@3.7.1`.
 import {existsSync, readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
@@ -21,7 +21,7 @@ function reasonToSkip(error: unknown): Error {
 const PATH = fileURLToPath(new URL('../commands/fidelity/boundaries/recorded.json', import.meta.url));
 const [folder, ...names] = process.argv.slice(2);
 if (folder === undefined || !existsSync(folder)) {
-  console.error('usage: npm run boundaries -- FOLDER [NAME…], where FOLDER has RELEASE/etcd for some releases');
+  console.error('usage: npm run tool -- boundaries FOLDER [NAME…], where FOLDER has RELEASE/etcd for some releases');
   process.exit(2);
 }
 const recorded = JSON.parse(readFileSync(PATH, 'utf8')) as Record<string, Record<string, string>>;

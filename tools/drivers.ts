@@ -1,6 +1,6 @@
 // tools/drivers.ts: builds the drivers of the releases in .ci/etcd/, and prints for each a folder for --binary.
 //
-//   node tools/drivers.ts [RELEASE...]
+//   npm run tool -- drivers [RELEASE...]
 import {dirname} from 'node:path';
 import {CURRENT_RELEASES} from '../base/testing/outside.ts';
 import {findBuildWithDriver} from '../cluster/engines/binary/driver/testing/with-driver.ts';

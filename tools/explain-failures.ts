@@ -1,4 +1,4 @@
-// tools/explain-failures.ts: `npm run explain-failures`: finds and explains one failure of each given mutant or release, for a reader who must name the
+// tools/explain-failures.ts: `npm run tool -- explain-failures`: finds and explains one failure of each given mutant or release, for a reader who must name the
 // broken part of etcd from the printed text alone. The commands are those of a user.
 // Exit codes: 1 if a failure was not found or not explained, or if a mutant got the number of a known bug.
 
@@ -18,7 +18,7 @@ import type {Mutant} from './mutants/mutant.ts';
 import {MutantCopy} from './mutants/search.ts';
 import {runTool} from './run-tool.ts';
 
-const HELP = `npm run explain-failures -- --out FOLDER [--cpu SECONDS] ITEM…
+const HELP = `npm run tool -- explain-failures --out FOLDER [--cpu SECONDS] ITEM…
 
   ITEM is MUTANT, SCENARIO/RELEASE/SEEDS or MUTANT:SCENARIO/RELEASE/SEEDS, as in swarm/3.4.10/7 or swarm/3.4.10/1..50; the last parts can be omitted.
   It can also be the record of a failed run, FILE.json.
@@ -64,7 +64,7 @@ function itemOf(text: string): Item {
   const [name = '', rest] = text.split(':');
   const mutant = MUTANTS.find((one) => one.name === name);
   if (mutant === undefined && !text.includes('/'))
-    throw new InputError(`${text}: there is no such mutant; see npm run mutants -- --list`);
+    throw new InputError(`${text}: there is no such mutant; see npm run tool -- mutants --list`);
   if (mutant === undefined && rest !== undefined) throw new InputError(`${text}: there is no mutant ${name}`);
   const [scenario, release, seeds = SEEDS] = (mutant === undefined ? name : (rest ?? '')).split('/');
   const [first = 1, last = first] = seeds.split('..').map((seed) => parseCount(seed, text, 1, Number.MAX_SAFE_INTEGER));

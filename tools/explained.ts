@@ -1,4 +1,4 @@
-// tools/explained.ts: `npm run explained`: explains failed runs of releases with known bugs, and writes tools/explained-results.md. It measures the explanations: each must
+// tools/explained.ts: `npm run tool -- explained`: explains failed runs of releases with known bugs, and writes tools/explained-results.md. It measures the explanations: each must
 // name the right bug and no other, and its small case must be small and fail again. The commands are those of a user.
 // It prints each explanation, because only a reader can judge its words.
 // Finished rows are kept in etcdsim-out/explained.json as long as the code is the same.
@@ -76,7 +76,7 @@ const OUTPUT_BYTES_MAX = 256 * 1024 * 1024;
 
 const HEAD = `# Failures that were explained
 
-Made by \`npm run explained\`; do not edit. Each run fails because of the known bug in its row; a plan runs with its first seed that fails. "Right": that bug alone is
+Made by \`npm run tool -- explained\`; do not edit. Each run fails because of the known bug in its row; a plan runs with its first seed that fails. "Right": that bug alone is
 named and proven within 45 s, and the small case has at most 10 faults and steps and fails again. Many cases are written with nothing to remove.
 [explanations.md](../docs/explanations.md) describes how the cause is found.
 

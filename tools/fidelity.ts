@@ -1,4 +1,4 @@
-// tools/fidelity.ts: `npm run fidelity`: compares the simulated releases with the real ones, release by release, as one
+// tools/fidelity.ts: `npm run tool -- fidelity`: compares the simulated releases with the real ones, release by release, as one
 // table. Options: --etcd <folder of <release>/etcd>, --releases a,b, --members 1,3, --seeds <count>, --first <seed>,
 // --ops <count>, --setting <name>, --real-time, --json. Without --first the seeds are random and printed: every run sends new sequences.
 // The binaries run on the virtual clock, where every difference repeats. --real-time shows that the supervisor does not change

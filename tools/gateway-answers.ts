@@ -1,4 +1,4 @@
-// tools/gateway-answers.ts: `node tools/gateway-answers.ts FOLDER`: sends the table of commands/fidelity/gateway to each FOLDER/RELEASE/etcd, and writes the
+// tools/gateway-answers.ts: `npm run tool -- gateway-answers FOLDER`: sends the table of commands/fidelity/gateway to each FOLDER/RELEASE/etcd, and writes the
 // answers to commands/fidelity/gateway/recorded.json. Use builds of etcd's own sources: those of Debian have other versions of grpc-gateway.
 import {existsSync, readdirSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
@@ -6,7 +6,7 @@ import {transcriptOf} from '../commands/fidelity/gateway/testing/transcript.ts';
 
 const [folder] = process.argv.slice(2);
 if (folder === undefined || !existsSync(folder)) {
-  console.error('usage: node tools/gateway-answers.ts FOLDER, where FOLDER has RELEASE/etcd for some releases');
+  console.error('usage: npm run tool -- gateway-answers FOLDER, where FOLDER has RELEASE/etcd for some releases');
   process.exit(2);
 }
 const recorded: Record<string, readonly string[]> = {};

@@ -1,4 +1,4 @@
-// tools/kills.ts: `npm run kills [-- --queue] [--runs 2000] [--kills 8] [--seed N]`: a campaign of cheap runs that gets `kill -9` at random times must
+// tools/kills.ts: `npm run tool -- kills [--queue] [--runs 2000] [--kills 8] [--seed N]`: a campaign of cheap runs that gets `kill -9` at random times must
 // store each result exactly once. With --queue it has two workers and a PostgreSQL, and the first three kills to be drawn hit one of each kind.
 import {randomInt} from 'node:crypto';
 import {setTimeout as sleep} from 'node:timers/promises';

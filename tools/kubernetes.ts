@@ -1,4 +1,4 @@
-// tools/kubernetes.ts: `npm run kubernetes [-- --minutes 10] [--seed 1] [--plant stale-read] [--out FOLDER]`: kube-apiserver and the controller of
+// tools/kubernetes.ts: `npm run tool -- kubernetes [--minutes 10] [--seed 1] [--plant stale-read] [--out FOLDER]`: kube-apiserver and the controller of
 // docs/serve.md under the faults of `swarm`, with an upgrade from 3.5 to 3.6 after half of the time. The informer must have what etcd has stored,
 // the run must be `ok`, and its replay must have the same digest. With --plant it must be a violation instead, which is then explained.
 import {parseArgs} from 'node:util';

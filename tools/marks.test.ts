@@ -3,7 +3,7 @@ import {readFileSync} from 'node:fs';
 import {expect, test} from 'vitest';
 import {KNOWN_MARKS_PATH, knownMarksText} from './marks.ts';
 
-test('runs/results/known-marks.ts is as `node tools/marks.ts` writes it', () => {
+test('runs/results/known-marks.ts is as `npm run tool -- marks` writes it', () => {
   expect(readFileSync(KNOWN_MARKS_PATH, 'utf8')).toBe(knownMarksText());
 });
 

@@ -1,4 +1,4 @@
-// tools/marks.ts: `node tools/marks.ts` writes runs/results/known-marks.ts: every mark that the code can hit, so that a campaign can say which
+// tools/marks.ts: `npm run tool -- marks` writes runs/results/known-marks.ts: every mark that the code can hit, so that a campaign can say which
 // it never did. A test keeps the file as the code is. Marks whose names are put together at run time are not listed.
 import {writeFileSync} from 'node:fs';
 import {join} from 'node:path';
@@ -28,7 +28,7 @@ export function knownMarksText(files: readonly Pick<SourceFile, 'path' | 'text'>
     }
   }
   const lines = [...names].sort().map((name) => `  '${name}',`);
-  const head = '// runs/results/known-marks.ts: marks that the code can hit; written by `node tools/marks.ts`.';
+  const head = '// runs/results/known-marks.ts: marks that the code can hit; written by `npm run tool -- marks`.';
   return `${head}\nexport const KNOWN_MARKS: readonly string[] = [\n${lines.join('\n')}\n];\n`;
 }
 

@@ -1,4 +1,4 @@
-// A small version of `npm run mutate-histories`: every illegal change to a recorded run is found, no legal one is reported.
+// A small version of `npm run tool -- mutate-histories`: every illegal change to a recorded run is found, no legal one is reported.
 import {expect, test} from 'vitest';
 import {LEASE_MUTATIONS, recordLeases} from './mutated-histories/leases.ts';
 import {MAINTENANCE_MUTATIONS, recordMaintenance} from './mutated-histories/maintenance.ts';

@@ -1,4 +1,4 @@
-// tools/mutate-histories.ts: `npm run mutate-histories`: changes recorded runs and prints how many changes the checks find: of the illegal
+// tools/mutate-histories.ts: `npm run tool -- mutate-histories`: changes recorded runs and prints how many changes the checks find: of the illegal
 // ones all, of the legal ones none. Exit code 1: something was missed or wrongly reported; 3: a kind of change was never possible.
 import {parseArgs} from 'node:util';
 import {InputError} from '../base/input-error.ts';
@@ -14,7 +14,7 @@ import {type MutationCount, recordRun, tryMutations} from './mutated-histories/t
 import {recordUsers, USER_MUTATIONS} from './mutated-histories/users.ts';
 import {recordV2, V2_MUTATIONS} from './mutated-histories/v2.ts';
 
-const HELP = `npm run mutate-histories -- [--seeds 1..16] [--json]
+const HELP = `npm run tool -- mutate-histories [--seeds 1..16] [--json]
 
 Changes recorded runs, and counts how many illegal changes the checks find, and how many legal ones they report.
 A seed takes about 15 s. Exit code 1: a change was missed or wrongly reported; 3: a kind of change was never possible.`;

@@ -1,4 +1,4 @@
-// tools/newcomer.ts: `npm run newcomer [-- --node 20,22,24]`: what a new user does. For each version of Node, it installs the package in an
+// tools/newcomer.ts: `npm run tool -- newcomer [--node 20,22,24]`: what a new user does. For each version of Node, it installs the package in an
 // empty project, and runs the examples of docs/examples/. The oldest Node also runs the commands of the README, and the newest
 // those of the other pages (tools/docs/examples/).
 // The package is that of the last commit: from its git URL, or as the tarball that a nightly template makes (newcomer-workflows.ts).

@@ -1,4 +1,4 @@
-// tools/oracle.ts: runs files whose right answers are known. `npm run oracle -- raft <dir> [--rewrite]`
+// tools/oracle.ts: runs files whose right answers are known. `npm run tool -- oracle raft <dir> [--rewrite]`
 // raft: data-driven files of etcd's raft library (interaction, confchange, quorum), searched recursively. Each failing file is
 // printed with its first difference; the last line is 'N passed, M failed'.
 // Exit codes: 0 all passed, 1 some failed, 2 bad usage, a missing directory or a file that cannot be read as such.
@@ -7,7 +7,7 @@ import {join, resolve, sep} from 'node:path';
 import {InputError} from '../base/input-error.ts';
 import {describeDifference, rewriteSuiteFile, runSuiteFile} from '../server-core/raft/testing/runners.ts';
 
-const USAGE = 'usage: npm run oracle -- raft <dir> [--rewrite]';
+const USAGE = 'usage: npm run tool -- oracle raft <dir> [--rewrite]';
 
 /** Runs the tool; lines go to `print`. Returns the exit code. */
 export function runOracle(args: readonly string[], print: (line: string) => void): number {

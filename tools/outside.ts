@@ -1,4 +1,4 @@
-// tools/outside.ts: `node tools/outside.ts [binaries]`: says what the long tests skip on this machine; exit code 3 if they skip something.
+// tools/outside.ts: `npm run tool -- outside [binaries]`: says what the long tests skip on this machine; exit code 3 if they skip something.
 // With `binaries`, only real etcd counts. It fails if something is required and missing.
 import {
   CURRENT_RELEASES,

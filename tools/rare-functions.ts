@@ -1,4 +1,4 @@
-// tools/rare-functions.ts: `npm run rare-functions -- PATH [scenarios|batches]` runs each scenario and shipped case of `all` and each
+// tools/rare-functions.ts: `npm run tool -- rare-functions PATH [scenarios|batches]` runs each scenario and shipped case of `all` and each
 // batch of the differential test on a binary, and writes which of them go deep into the functions that few do. Campaigns with a
 // baseline begin with those. It takes minutes.
 import {writeFileSync} from 'node:fs';

@@ -1,4 +1,4 @@
-// tools/transcripts.ts: `npm run transcripts -- FOLDER RELEASE…`: sends the requests of commands/fidelity/conformance/testing/old-steps.ts to a new member of
+// tools/transcripts.ts: `npm run tool -- transcripts FOLDER RELEASE…`: sends the requests of commands/fidelity/conformance/testing/old-steps.ts to a new member of
 // FOLDER/RELEASE/etcd, from 0.4 to 2.3, and writes its responses next to them.
 
 import {mkdtempSync, rmSync, writeFileSync} from 'node:fs';
@@ -96,7 +96,7 @@ async function record(binary: string, release: string): Promise<void> {
 
 const [folder, ...releases] = process.argv.slice(2);
 if (folder === undefined || releases.length === 0) {
-  console.error('usage: npm run transcripts -- FOLDER RELEASE…, where FOLDER has RELEASE/etcd');
+  console.error('usage: npm run tool -- transcripts FOLDER RELEASE…, where FOLDER has RELEASE/etcd');
   process.exit(2);
 }
 for (const release of releases) await record(join(folder, release, 'etcd'), release);

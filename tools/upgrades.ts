@@ -1,4 +1,4 @@
-// tools/upgrades.ts: `npm run upgrades`: explores the upgrades and downgrades that many clusters make or were warned about, and writes
+// tools/upgrades.ts: `npm run tool -- upgrades`: explores the upgrades and downgrades that many clusters make or were warned about, and writes
 // docs/upgrade-table.md. Finished rows are kept in etcdsim-out/upgrades.json: after an interruption, the same command continues.
 // Options: --jobs N (1), --only TEXT (rows that contain it), '--also=--members 1' (options for every row). With the last two, no table is written
 // and nothing is kept.
@@ -55,7 +55,7 @@ const ANSWER_BYTES_MAX = 64 * 1024 * 1024;
 
 const HEAD = `# Upgrades
 
-<!-- Made by \`npm run upgrades\`; do not edit. -->
+<!-- Made by \`npm run tool -- upgrades\`; do not edit. -->
 Each row is the answer of \`etcdsim upgrade\` with these options, after it has tried everything that
 [upgrades.md](upgrades.md#what-is-tried) lists. "No problem found" is not a guarantee. \`etcdsim known-bugs show ID\` explains each bug.
 

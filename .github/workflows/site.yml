@@ -26,7 +26,7 @@ jobs:
       - run: npm ci && .ci/install-etcd 3.3.25 3.4.23
       - env:
           BASE: ${{ steps.pages.outputs.base_path }}
-        run: npm run site -- --base "$BASE/"
+        run: npm run tool -- site --base "$BASE/"
       - uses: actions/upload-pages-artifact@v4
         with:
           path: out/site

@@ -133,7 +133,7 @@ test('--accept does not count listed failures, and a list can have only hashes',
   expect(other.stdout).not.toContain('accepted');
 });
 
-test('npm run upgrades prints each answer when it is finished, and stops at SIGTERM', async () => {
+test('npm run tool -- upgrades prints each answer when it is finished, and stops at SIGTERM', async () => {
   const small = '--also=--members 1 --cluster-history fresh --use plain';
   const {child, until, end} = start(process.execPath, [join(ROOT, 'tools/upgrades.ts'), small], newFolder());
   await until(({stdout}) => stdout.includes('\n'));

@@ -1,5 +1,5 @@
 // The code of a case loads in a CommonJS project that has not installed etcdsim, and errors name the user's line.
-// `npm run newcomer` does the same on older versions of Node.
+// `npm run tool -- newcomer` does the same on older versions of Node.
 import {spawnSync} from 'node:child_process';
 import {mkdtempSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';

@@ -1,5 +1,5 @@
 // cli/testing/ci-package.ts: a git repository with a package whose command starts this checkout. Like etcdsim, it works only
-// after npm has run its `prepare`, but that takes no time and needs no registry. `npm run newcomer` installs the real one.
+// after npm has run its `prepare`, but that takes no time and needs no registry. `npm run tool -- newcomer` installs the real one.
 import {execFileSync} from 'node:child_process';
 import {mkdirSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';

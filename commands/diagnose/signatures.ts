@@ -1,4 +1,4 @@
-// commands/diagnose/signatures.ts: the phrases that each cause leaves in a log. `npm run log-signatures` takes them from runs.
+// commands/diagnose/signatures.ts: the phrases that each cause leaves in a log. `npm run tool -- log-signatures` takes them from runs.
 import {fileURLToPath} from 'node:url';
 import {readText} from '../../base/host/files.ts';
 import {ROOT} from '../../base/host/package-root.ts';

@@ -1,5 +1,5 @@
 // commands/diagnose/troubles.ts: all ordinary causes, and the runs of healthy clusters whose lines are no evidence.
-// After a change, run `npm run log-signatures`.
+// After a change, run `npm run tool -- log-signatures`.
 import {isSince} from '../../server-core/release/release.ts';
 import type {Provocation, Trouble} from './trouble.ts';
 import {CERTIFICATE_TROUBLES} from './troubles/certificates.ts';

@@ -1,4 +1,4 @@
-// The table of symptoms fits the catalogue and the rules. `npm run symptoms` adds to it.
+// The table of symptoms fits the catalogue and the rules. `npm run tool -- symptoms` adds to it.
 import {expect, test} from 'vitest';
 import {RULES} from '../../history/findings/rules.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';

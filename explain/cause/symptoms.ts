@@ -1,4 +1,4 @@
-// explain/cause/symptoms.ts: the findings that each known bug was proven to cause. `npm run symptoms` takes them from runs.
+// explain/cause/symptoms.ts: the findings that each known bug was proven to cause. `npm run tool -- symptoms` takes them from runs.
 import {fileURLToPath} from 'node:url';
 import {z} from 'zod';
 import {readText} from '../../base/host/files.ts';

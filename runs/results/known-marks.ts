@@ -1,4 +1,4 @@
-// runs/results/known-marks.ts: marks that the code can hit; written by `node tools/marks.ts`.
+// runs/results/known-marks.ts: marks that the code can hit; written by `npm run tool -- marks`.
 export const KNOWN_MARKS: readonly string[] = [
   'backend: defragmentation',
   'bootstrap: data of 0.4 converted',

@@ -1,4 +1,4 @@
-// tools/bench/figure.ts: one measured number of `npm run bench`.
+// tools/bench/figure.ts: one measured number of `npm run tool -- bench`.
 import {must} from '../../base/assert.ts';
 
 export interface Figure {

@@ -1,4 +1,4 @@
-// tools/bench/main.ts: `npm run bench`: the benchmarks of speed, memory and found bugs. They need an idle Linux machine.
+// tools/bench/main.ts: `npm run tool -- bench`: the benchmarks of speed, memory and found bugs. They need an idle Linux machine.
 
 import {join, resolve} from 'node:path';
 import {parseArgs} from 'node:util';
@@ -43,7 +43,7 @@ const OPTIONS = {
   help: {type: 'boolean', default: false},
 } as const;
 
-const HELP = `npm run bench -- [--only NAME] [--quick] [--json]
+const HELP = `npm run tool -- bench [--only NAME] [--quick] [--json]
 
   installed        commands of the packed package, each in a new process (the default).
                    --node PATH runs them; --against FOLDER lets another installed etcdsim take turns

@@ -1,5 +1,5 @@
 // The stages of .ci/run, in a folder in which every command is a stand-in that writes down its call.
-import {spawnSync} from 'node:child_process';
+import {execFileSync, spawnSync} from 'node:child_process';
 import {cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {delimiter, dirname, join} from 'node:path';
@@ -37,8 +37,8 @@ const NPM_CI = 'npm ci --no-audit --no-fund';
 
 const lockOf = (version: string): string => JSON.stringify({packages: {'node_modules/a': {version}}});
 
-/** `failing`: the calls that fail, as a regular expression. */
-function run(args: readonly string[], failing = '^$', files: Readonly<Record<string, string>> = {}) {
+/** `failing`: the calls that fail, as a regular expression. `before`: a script that runs in the folder first. */
+function run(args: readonly string[], failing = '^$', files: Readonly<Record<string, string>> = {}, before = '') {
   const folder = mkdtempSync(join(tmpdir(), 'etcdsim-ci-'));
   onTestFinished(() => rmSync(folder, {recursive: true}));
   const all = {
@@ -57,6 +57,7 @@ function run(args: readonly string[], failing = '^$', files: Readonly<Record<str
   symlinkSync(process.execPath, join(folder, 'bin/node'));
   const PATH = [join(folder, 'bin'), process.env['PATH']].join(delimiter);
   const env = {PATH, HOME: folder, ETCDSIM_ORACLES: folder, FAILING: failing};
+  execFileSync('bash', ['-ec', before], {cwd: folder, env});
   const {status, stdout, stderr} = spawnSync('bash', ['.ci/run', ...args], {cwd: folder, env, encoding: 'utf8'});
   const summary = stdout.split('CI: all stages')[1] ?? '';
   const outcomes = Object.fromEntries(
@@ -74,7 +75,7 @@ test('without arguments, every listed stage runs, and everything is installed on
   expect([status, outcomes]).toEqual([0, PASSED]);
   const installed = calls.flatMap((call) => /^install-(\S+)/.exec(call)?.[1] ?? []);
   expect(installed.sort()).toEqual([...INSTALLERS].sort());
-  expect(calls.indexOf('npm run newcomer')).toBeGreaterThan(calls.lastIndexOf(LONG_TESTS));
+  expect(calls.indexOf('npm run tool -- newcomer')).toBeGreaterThan(calls.lastIndexOf(LONG_TESTS));
 });
 
 test('the first command that fails ends its stage, the other stages go on, and the end names each failure', () => {
@@ -102,7 +103,7 @@ test.each([
   ['quick', ['npm test']],
   ['commands', [LONG_TESTS]],
   ['old-etcd', ['install-etcd 3.3.25 3.4.23 3.5.16', LONG_TESTS]],
-  ['newcomer', ['install-etcd 3.3.25', 'install-npm', 'npm run newcomer']],
+  ['newcomer', ['install-etcd 3.3.25', 'install-npm', 'npm run tool -- newcomer']],
   ['arm64', ['install-arm64-machine', 'npm run test:arm64 -- supervisor']],
 ])('%s alone installs only what it needs', (stage, expected) => {
   const {status, outcomes, calls} = run([stage]);
@@ -119,4 +120,33 @@ test.each([
 test.each(['fast', 'quick long', ''])('%j is no stage, and nothing runs', (name) => {
   const stderr = expect.stringContaining(`unknown stage '${name}'; the stages are: checks quick`);
   expect(run(['checks', name])).toMatchObject({status: 2, stderr, calls: []});
+});
+
+/** A branch with a committed, a moved and a new file. Only the choice of stages is no stand-in. */
+function runChanged(newFile: string, ...args: string[]) {
+  const choose = `case $* in *affected-main*) exec node '${join(ROOT, 'tools/ci/affected-main.ts')}' ;; esac`;
+  const files = {
+    'bin/npm': STAND_IN.replace('\n', () => `\n${choose}\n`),
+    '.gitignore': 'calls',
+    'driver/a.go': 'package main',
+  };
+  const branch = `git init -q -b main; git config user.name a; git config user.email a@example.com
+    git add .; git commit -qm base; git switch -qc change
+    mkdir -p docs/contributors tools/site; git mv driver/a.go docs/contributors; git commit -qm move
+    touch ${newFile}`;
+  return run(['--changed', ...args], undefined, files, branch);
+}
+
+test.each([
+  ['tools/site/a.ts', [], ['checks', 'quick', 'go', 'site']],
+  ['tools/site/a.ts', ['HEAD'], ['checks', 'quick', 'site']],
+  ['unknown.ts', [], STAGES],
+])('with the new file %s, --changed %j runs %j', (newFile, args, stages) => {
+  const {status, outcomes} = runChanged(newFile, ...args);
+  expect([status, Object.keys(outcomes)]).toEqual([0, stages]);
+});
+
+test('--changed with an unknown branch runs no stage', () => {
+  const stderr = expect.stringContaining('cannot tell what has changed');
+  expect(runChanged('a.ts', 'nowhere')).toMatchObject({status: 2, stderr, calls: [NPM_CI]});
 });

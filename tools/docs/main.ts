@@ -25,7 +25,7 @@ function pagesNamed(names: readonly string[]): SourceFile[] {
 
 function measureUpgrades(): string[] {
   const {status} = spawnSync(process.execPath, [join(ROOT, 'tools/upgrades.ts')], {stdio: 'inherit'});
-  return status === EXIT_OK ? [] : [`npm run upgrades: exit code ${status}`];
+  return status === EXIT_OK ? [] : [`npm run tool -- upgrades: exit code ${status}`];
 }
 
 await runTool('docs', async () => {

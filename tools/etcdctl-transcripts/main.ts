@@ -1,4 +1,4 @@
-// tools/etcdctl-transcripts/main.ts: `npm run etcdctl-transcripts -- [--show] FOLDER RELEASE…`: does etcdctl print the same for a served cluster as for
+// tools/etcdctl-transcripts/main.ts: `npm run tool -- etcdctl-transcripts [--show] FOLDER RELEASE…`: does etcdctl print the same for a served cluster as for
 // real members of FOLDER/RELEASE/etcd? --show prints equal output, too.
 import {existsSync} from 'node:fs';
 import {join} from 'node:path';

@@ -1,4 +1,4 @@
-// etcdctl prints the same for a served member as for a real one. `npm run etcdctl-transcripts` has more commands, and three members.
+// etcdctl prints the same for a served member as for a real one. `npm run tool -- etcdctl-transcripts` has more commands, and three members.
 import {test, vi} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
 import {FEW_CALLS} from './commands.ts';

@@ -1,4 +1,4 @@
-// tools/exchange/main.ts: `npm run exchange -- --etcd <folder with 3.4.23/etcd …>`: proof that data directories can be exchanged with
+// tools/exchange/main.ts: `npm run tool -- exchange --etcd <folder with 3.4.23/etcd …>`: proof that data directories can be exchanged with
 // real etcd. Each seed drives a cluster of one kind, crashes it while writes are under way, starts a real and a simulated cluster on
 // copies of what it left, and compares what both serve. Prints a table by release and direction.
 // Options: --releases 3.4.23,3.5.16 (the default), --seeds 1..20 (the default), --direction real|simulated (who writes first; both by

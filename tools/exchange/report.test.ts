@@ -58,6 +58,6 @@ test('a difference shows both sides and how to see it again', () => {
     '3.5.16 simulated -> real seed 2: start',
     '  real:      "panic"',
     '  simulated: "serves"',
-    '  reproduce: node tools/exchange.ts --etcd /etcd --releases 3.5.16 --direction simulated --seeds 2',
+    '  reproduce: npm run tool -- exchange --etcd /etcd --releases 3.5.16 --direction simulated --seeds 2',
   ]);
 });

@@ -63,6 +63,6 @@ export function differenceLines({seed, release, direction, difference}: Exchange
     `${release} ${direction} seed ${seed}: ${difference.field}`,
     `  real:      ${show(difference.real)}`,
     `  simulated: ${show(difference.simulated)}`,
-    `  reproduce: node tools/exchange.ts --etcd ${etcdFolder} --releases ${release} --direction ${writer} --seeds ${seed}`,
+    `  reproduce: npm run tool -- exchange --etcd ${etcdFolder} --releases ${release} --direction ${writer} --seeds ${seed}`,
   ];
 }

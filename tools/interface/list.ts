@@ -12,7 +12,7 @@ const LINE_WIDTH = 150;
 
 const HEAD = `# What released versions of etcdsim offer. A test fails if one of these entries was removed or has another type; additions do not fail it.
 # Each line is \`owner: item; item; …\`. In JSON, \`$\` is the document, \`[]\` an element of a list, and \`*\` any key.
-# Before a release, run \`node tools/interface/main.ts --add\` and review the new entries. Remove an entry only with an upgrade step in the changelog.
+# Before a release, run \`npm run tool -- interface --add\` and review the new entries. Remove an entry only with an upgrade step in the changelog.
 `;
 
 const keyOf = (entry: Entry): string => entry.join(': ');
@@ -68,4 +68,4 @@ export function missingEntries(promised: Sections, offered: Sections): string[] 
 /** What a failed test says. */
 export const ADVICE =
   'These entries of tools/interface/released.txt were removed or have another type. Programs of users rely on them: bring back what the manual shows, or else delete the entry and give the upgrade step in the changelog. ' +
-  'New entries need nothing now; `node tools/interface/main.ts --add` lists them before a release';
+  'New entries need nothing now; `npm run tool -- interface --add` lists them before a release';

@@ -1,4 +1,4 @@
-// tools/log-signatures/main.ts: `npm run log-signatures` writes the signatures of `etcdsim diagnose`. It provokes each
+// tools/log-signatures/main.ts: `npm run tool -- log-signatures` writes the signatures of `etcdsim diagnose`. It provokes each
 // ordinary cause on the binaries of .ci/install-etcd, and runs the case of each known bug. That takes some minutes.
 // What the runs have printed is kept in etcdsim-out/log-signatures/; delete a file there to repeat its run.
 import {existsSync} from 'node:fs';

@@ -1,4 +1,4 @@
-// The stored signatures still fit what the runs print. If this fails, run `npm run log-signatures`.
+// The stored signatures still fit what the runs print. If this fails, run `npm run tool -- log-signatures`.
 import {expect, test} from 'vitest';
 import {findCurrentBinaries, findRealBinaries} from '../../base/testing/outside.ts';
 import {provoke} from '../../commands/diagnose/provoke.ts';

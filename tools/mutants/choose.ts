@@ -1,4 +1,4 @@
-// tools/mutants/choose.ts: which defects the options of `npm run mutants` name.
+// tools/mutants/choose.ts: which defects the options of `npm run tool -- mutants` name.
 import {existsSync, readFileSync} from 'node:fs';
 import {basename, join, resolve} from 'node:path';
 import {pathToFileURL} from 'node:url';

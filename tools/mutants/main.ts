@@ -1,4 +1,4 @@
-// tools/mutants/main.ts: `npm run mutants`: how many small defects of the server do campaigns find? Prints a row as soon as a search has ended, and the
+// tools/mutants/main.ts: `npm run tool -- mutants`: how many small defects of the server do campaigns find? Prints a row as soon as a search has ended, and the
 // total. Exit codes: 1 if a mutant was not found, 3 if the command was interrupted.
 import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
@@ -14,7 +14,7 @@ import {searchHandWritten} from './hand-written.ts';
 import {diffLines, type Replacement} from './mutant.ts';
 import {measureUntilFound} from './until-found.ts';
 
-const HELP = `npm run mutants -- [options]: makes small defects in a copy of the server, and counts how many campaigns find
+const HELP = `npm run tool -- mutants [options]: makes small defects in a copy of the server, and counts how many campaigns find
 
   --only NAME,…     only these mutants
   --sample N        only N, drawn with --seed S (1). These two options add up

@@ -1,4 +1,4 @@
-// Every mutant fits the current code. `npm run mutants` runs them.
+// Every mutant fits the current code. `npm run tool -- mutants` runs them.
 import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';

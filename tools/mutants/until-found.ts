@@ -1,4 +1,4 @@
-// tools/mutants/until-found.ts: `npm run mutants -- --all`: the CPU time that a user waits until `etcdsim run all` has found a defect. Each figure is
+// tools/mutants/until-found.ts: `npm run tool -- mutants --all`: the CPU time that a user waits until `etcdsim run all` has found a defect. Each figure is
 // that of one new process, from its start to its report. Only the command line of the copy is used, so another checkout can be measured in the same way.
 import {rmSync} from 'node:fs';
 import {join} from 'node:path';

@@ -1,4 +1,4 @@
-// tools/site/check.ts: reads the site of `npm run site` in Chromium: its search, its button to copy, each link of its reports, and each page on a phone.
+// tools/site/check.ts: reads the site of `npm run tool -- site` in Chromium: its search, its button to copy, each link of its reports, and each page on a phone.
 // `--pictures FOLDER` also saves screenshots there.
 import {once} from 'node:events';
 import {existsSync, readFileSync} from 'node:fs';
@@ -144,7 +144,7 @@ await runTool('site-check', async () => {
   const {pictures} = parseArgs({options: {pictures: {type: 'string'}}}).values;
   const executablePath = findChromium();
   if (executablePath === undefined) throw new InputError('Chromium is not on the PATH');
-  if (!existsSync(SITE)) throw new InputError('there is no site; run: npm run site');
+  if (!existsSync(SITE)) throw new InputError('there is no site; run: npm run tool -- site');
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const address = server.address();
   assert(typeof address === 'object' && address !== null, 'the server has a port');

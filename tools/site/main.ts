@@ -1,4 +1,4 @@
-// tools/site/main.ts: `npm run site` builds the manual as a site in out/site, with real reports. A dead link fails it.
+// tools/site/main.ts: `npm run tool -- site` builds the manual as a site in out/site, with real reports. A dead link fails it.
 // `--base /etcdsim/` is the path below which it is served. Any server for static files can show it.
 import {spawnSync} from 'node:child_process';
 import {existsSync, mkdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';

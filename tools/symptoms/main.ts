@@ -1,4 +1,4 @@
-// tools/symptoms/main.ts: `npm run symptoms` adds to scenarios/known-bugs/symptoms.json, and prints each new symptom with its run.
+// tools/symptoms/main.ts: `npm run tool -- symptoms` adds to scenarios/known-bugs/symptoms.json, and prints each new symptom with its run.
 //   without options                                      runs the case of each known bug
 //   --seeds 1..500 [--releases A,B] [--scenarios A,B]    runs generated plans without exemptions
 // It never removes a symptom. To derive those of a bug again, empty its list first.

@@ -1,4 +1,4 @@
-// tools/symptoms/nothing-hides.ts: `npm run nothing-hides -- --seeds A..B` measures whether accepted bugs hide another
+// tools/symptoms/nothing-hides.ts: `npm run tool -- nothing-hides --seeds A..B` measures whether accepted bugs hide another
 // one, and how often their own failures are not accepted. docs/accuracy.md has the method. Take seeds from which no
 // symptom was derived. Further options: --releases A,B, --scenarios A,B, and --plan FILE in place of both.
 import {parseArgs} from 'node:util';

@@ -1,5 +1,5 @@
 // runs/baseline/change/rare-functions.ts: which scenarios, shipped cases and batches of the differential test execute parts of a
-// function that few others do. A short campaign cannot find that out by trying all of them. `npm run rare-functions` writes the tables.
+// function that few others do. A short campaign cannot find that out by trying all of them. `npm run tool -- rare-functions` writes the tables.
 import {readFileSync} from 'node:fs';
 import {basename} from 'node:path';
 import {ROOT} from '../../../base/host/package-root.ts';

@@ -1,5 +1,5 @@
 // tools/docs/examples/steps.ts: what is executed for the pages of the manual, and whether a result agrees with them.
-// `npm run newcomer` executes these steps with the installed package, and `npm run docs -- --examples` with the checkout.
+// `npm run tool -- newcomer` executes these steps with the installed package, and `npm run docs -- --examples` with the checkout.
 import {exec} from 'node:child_process';
 import {cpSync} from 'node:fs';
 import {join} from 'node:path';
