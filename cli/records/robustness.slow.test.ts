@@ -1,5 +1,5 @@
 // A run that is written as a report of etcd's robustness tests and read again has the same verdict, and a report with one wrong response has
-// a violation. etcd's own checker judges such reports in the same way; docs/accuracy.md has the comparison.
+// a violation. etcd's own checker judges such reports in the same way; docs/contributors/measurements.md has the method.
 import {
   cpSync,
   existsSync,

@@ -4,7 +4,6 @@ import {join} from 'node:path';
 import {markdownFiles, ROOT, type SourceFile} from '../source-files.ts';
 import {catalogueSections} from './catalogues.ts';
 import {commandSections} from './commands.ts';
-import {figureSections} from './figures.ts';
 import {formatSections} from './formats.ts';
 import {jsonFieldsFile} from './json-fields.ts';
 import {withSections} from './markdown.ts';
@@ -33,7 +32,6 @@ export async function generatedFiles(): Promise<SourceFile[]> {
     ...commandSections(),
     ...formatSections(),
     ...releaseSections(),
-    ...figureSections(readFromRoot),
     ...(await catalogueSections()),
   };
   const textOf = (page: SourceFile): string => withSources(withSections(page, sections), readFromRoot);

@@ -1,5 +1,5 @@
 // tools/symptoms/nothing-hides.ts: `npm run tool -- nothing-hides --seeds A..B` measures whether accepted bugs hide another
-// one, and how often their own failures are not accepted. docs/accuracy.md has the method. Take seeds from which no
+// one, and how often their own failures are not accepted. docs/contributors/measurements.md has the method. Take seeds from which no
 // symptom was derived. Further options: --releases A,B, --scenarios A,B, and --plan FILE in place of both.
 import {parseArgs} from 'node:util';
 import {readText} from '../../base/host/files.ts';

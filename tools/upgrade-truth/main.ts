@@ -1,4 +1,4 @@
-// tools/upgrade-truth/main.ts: `npm run tool -- upgrade-truth`: draws real clusters, runs `etcdsim upgrade` on each, and compares with real servers (docs/accuracy.md).
+// tools/upgrade-truth/main.ts: `npm run tool -- upgrade-truth`: draws real clusters, runs `etcdsim upgrade` on each, and compares with real servers (docs/contributors/measurements.md).
 // Options: --etcd FOLDER (with RELEASE/etcd; repeat it; default: ETCDSIM_REAL_ETCD), --seeds 1..20 (also a list: 3,8..10), --jobs N (4),
 // --binary (also ask with `upgrade --binary`, and judge that answer by the same real servers),
 // --outages (break each cluster, and ask `etcdsim recover`), --diverged (make its members differ, and ask both commands),

@@ -70,6 +70,8 @@ const OF_OWN_CLUSTER = 'it needs the manifest and the data of a cluster, and tri
 /** By page, and by how the command begins. The first entry that fits applies. */
 export const OTHER_COMMANDS: Readonly<Record<string, Readonly<Record<string, Treatment>>>> = {
   'README.md': {
+    'make build': notExecuted(OF_CHECKOUT),
+    'etcdsim campaign all --binary': notExecuted(OF_CHECKOUT),
     'npm install && npm start': notExecuted('.ci/run does that, with `npm ci`'),
     'npm test': notExecuted('.ci/run does that'),
     'echo allow-git': notExecuted('newcomer does that before it installs'),
