@@ -3,6 +3,7 @@
 // so without this rule a build whose transactions all hang would pass.
 
 import {groupBy} from '../base/group-by.ts';
+import {canChange} from '../base/rpcs.ts';
 import {SECOND_US} from '../base/time-units.ts';
 import type {CallOutcome} from '../history/call-log.ts';
 import {type Finding, finding} from '../history/findings/finding.ts';
@@ -19,8 +20,6 @@ const WAIT_US_MIN = SECOND_US;
 
 /** They wait for other clients by design, or take as long as the data needs. The v2 API has long polls. */
 const MAY_WAIT = /^(Lock\/Lock|Election\/(Campaign|Observe)|Maintenance\/(Defragment|Snapshot)|V2\/.*)$/;
-/** A cluster can lose its quorum or its leader through these, without any fault. */
-const DISTURBS = /^(Cluster\/Member(Add|Remove|Update|Promote)|Maintenance\/MoveLeader)$/;
 const TIMEOUT = /^DeadlineExceeded: |^Unavailable: etcdserver: request timed out|^Unknown: context deadline exceeded/;
 
 interface Request {
@@ -54,7 +53,8 @@ export function checkKindsAnswered(
 ): Finding[] {
   const calmUntilUs = [
     ...timeline.filter(disturbs).map(({atUs}) => atUs),
-    ...calls.filter(({method}) => DISTURBS.test(method)).map(({callUs}) => callUs),
+    // A cluster can lose its quorum or its leader through these, without any fault.
+    ...calls.filter(({method}) => canChange(method, 'members', 'leader')).map(({callUs}) => callUs),
   ].reduce((first, atUs) => Math.min(first, atUs), endUs);
   const requests: Request[] = [
     ...operations.map((one) => ({...one, kind: one.request.kind})),

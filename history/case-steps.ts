@@ -1,5 +1,6 @@
 // history/case-steps.ts: the inputs of a case that are steps of the operator. library/journal/inputs.ts declares the inputs.
 import {addressOf, hostOf} from '../base/address.ts';
+import {canChange, onlyReads, rpcNameOf, serviceOf} from '../base/rpcs.ts';
 import {stepNote} from './notes.ts';
 import type {OperatorStep, OperatorStepKind} from './operator-step.ts';
 import type {Note} from './timeline.ts';
@@ -31,9 +32,12 @@ const CHANGES: Readonly<Record<string, OperatorStep>> = {
   update: {kind: 'update-peer-url'},
 };
 
-/** Calls that change no member and no user. */
-const READS = new Set(['MemberList', 'Status', 'Hash', 'HashKV', 'Authenticate', 'AuthStatus']);
-const CHANGING_SERVICES = /\.(Cluster|Maintenance|Auth)\/(\w+)$/;
+const OPERATORS_SERVICES: readonly string[] = ['Cluster', 'Maintenance', 'Auth'];
+
+/** Every client logs in, so that is no step. A backup is one, although it only reads. */
+const isOperating = (rpc: string): boolean =>
+  OPERATORS_SERVICES.includes(serviceOf(rpc)) &&
+  (rpc === 'Maintenance/Snapshot' || !(onlyReads(rpc) || canChange(rpc, 'tokens')));
 
 /** Undefined: the input is no step. The start of the initial members is none. `hostAt`: the machine that 'host:port' leads to. */
 export function noteOfInput(atUs: number, input: CaseInput, hostAt = hostOf): Note | undefined {
@@ -72,8 +76,9 @@ function stepOf(input: CaseInput, hostAt: typeof hostOf): OperatorStep | undefin
     case 'wait-healthy':
       return {kind: action};
     case 'call': {
-      const [, service, name] = CHANGING_SERVICES.exec(method) ?? [];
-      return name === undefined || READS.has(name) ? undefined : {kind: action, service, method: name};
+      const rpc = rpcNameOf(method);
+      const [service, name] = rpc.split('/');
+      return isOperating(rpc) ? {kind: action, service, method: name} : undefined;
     }
     default:
       return undefined;

@@ -2,6 +2,8 @@
 // times and revisions of the store limit which of them it had.
 // The log comes from what members applied. Without that, it is the order of the clients' calls, up to the first of which the effect or the
 // place is not certain.
+
+import {canChange} from '../../base/rpcs.ts';
 import type {AuthEntry} from '../../history/auth-log.ts';
 import {type LoggedCall, TOKEN_OWNER} from '../../history/call-log.ts';
 import type {RunEvidence} from '../run-evidence.ts';
@@ -105,11 +107,9 @@ export class AuthTimeline {
   }
 }
 
-const CHANGES = /^Auth\/(AuthEnable|AuthDisable|UserAdd|UserDelete|UserGrantRole|UserRevokeRole|Role(?!Get|List).*)$/;
-
 /** Changes users, roles or permissions, unless it was rejected. */
 const mayChange = ({method, outcome}: LoggedCall): boolean =>
-  CHANGES.test(method) && !(outcome.kind === 'error' && outcome.effect === 'none');
+  canChange(method, 'permissions') && !(outcome.kind === 'error' && outcome.effect === 'none');
 
 /** The store's revision in the header of a response; up to 3.1.5, there is none. */
 export function revisionOf(response: Readonly<Record<string, unknown>>): number | undefined {

@@ -1,8 +1,9 @@
 // checkers/client/ordering.ts: the revisions that the package ordering returns never go back.
 
+import {rpcNameOf} from '../../base/rpcs.ts';
 import type {DriverEvent} from '../../history/driver-events.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
-import {type ClientPromise, type Moment, rpcOf} from './promise.ts';
+import type {ClientPromise, Moment} from './promise.ts';
 
 export class Ordering implements ClientPromise {
   /** The highest revision that each client has returned. */
@@ -23,7 +24,7 @@ export class Ordering implements ClientPromise {
     const {client, before} = call;
     revisions.set(client, Math.max(revision, revisions.get(client) ?? 0));
     return revision < before
-      ? finding('ordering-went-back', {...now, rpc: rpcOf(method), revision, before})
+      ? finding('ordering-went-back', {...now, rpc: rpcNameOf(method), revision, before})
       : undefined;
   }
 }

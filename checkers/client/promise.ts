@@ -29,6 +29,3 @@ export interface ClientPromise {
   /** For how long from now the client must be left alone with a healthy cluster before that can show. */
   calmUsMin?(now: Moment): number;
 }
-
-/** '/etcdserverpb.KV/Put' -> 'KV/Put' */
-export const rpcOf = (method: string): string => method.slice(method.lastIndexOf('.') + 1);

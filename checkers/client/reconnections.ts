@@ -1,8 +1,9 @@
 // checkers/client/reconnections.ts: clientv3 waits before it opens a stream again that is unavailable.
 
+import {rpcNameOf} from '../../base/rpcs.ts';
 import type {DriverEvent} from '../../history/driver-events.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
-import {type ClientPromise, type Moment, rpcOf} from './promise.ts';
+import type {ClientPromise, Moment} from './promise.ts';
 
 /** After so many failures, each backoff of the client is longer than ten times that pause. */
 const ATTEMPTS = 20;
@@ -42,7 +43,7 @@ export class Reconnections implements ClientPromise {
     this.series.set(purpose, series);
     this.streams.set(event.stream, series);
     if (series.hastyCount !== ATTEMPTS) return undefined;
-    const facts = {rpc: rpcOf(event.method), count: ATTEMPTS, withinUs: atUs - series.firstUs};
+    const facts = {rpc: rpcNameOf(event.method), count: ATTEMPTS, withinUs: atUs - series.firstUs};
     return finding('reconnects-without-pause', {...now, ...facts});
   }
 }

@@ -1,27 +1,27 @@
 // checkers/client/retries.ts: which calls clientv3 repeats, and which it must not.
 
+import {onlyReads, retryOf, rpcNameOf, serviceOf} from '../../base/rpcs.ts';
 import type {DriverEventOf} from '../../history/driver-events.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
-import {type ClientPromise, type Moment, rpcOf} from './promise.ts';
+import type {ClientPromise, Moment} from './promise.ts';
 
-/** A second execution changes something again, or fails because of the first. */
-const UNSAFE =
-  /^KV\/(Put|DeleteRange|Txn|Compact)$|^Cluster\/Member(Add|Remove|Promote)$|^Auth\/(Auth(En|Dis)able|(User|Role)(?!Get|List))/;
-const READS = /^KV\/Range$|^Lease\/Lease(TimeToLive|Leases)$|^Cluster\/MemberList$|^Auth\/(User|Role)(Get|List)$/;
+/** The client sends most requests for maintenance to one given member, on a connection of their own. */
+const isRepeatedRead = (rpc: string): boolean =>
+  onlyReads(rpc) && retryOf(rpc) === 'repeated' && serviceOf(rpc) !== 'Maintenance';
 
 function repeated({method, error}: DriverEventOf<'repeated'>, now: Moment): Finding | undefined {
-  const rpc = rpcOf(method);
-  if (!UNSAFE.test(rpc) || error?.effect === 'none') return undefined;
+  const rpc = rpcNameOf(method);
+  if (retryOf(rpc) !== 'forbidden' || error?.effect === 'none') return undefined;
   return finding('write-repeated', {...now, rpc, firstError: error?.message});
 }
 
 function failed(event: DriverEventOf<'failed'>, now: Moment): Finding | undefined {
   const {method, error, attemptCount, loginCount, hasUser} = event;
-  const facts = {...now, rpc: rpcOf(method), error: error.message};
+  const facts = {...now, rpc: rpcNameOf(method), error: error.message};
   // If the client has logged in, the error may be that of the login.
   if (loginCount > 0) return undefined;
   if (hasUser && error.kind === 'needs-token') return finding('token-not-renewed', facts);
-  const isGivenUp = READS.test(facts.rpc) && error.code === 'Unavailable' && attemptCount === 1;
+  const isGivenUp = isRepeatedRead(facts.rpc) && error.code === 'Unavailable' && attemptCount === 1;
   return isGivenUp ? finding('read-not-repeated', facts) : undefined;
 }
 

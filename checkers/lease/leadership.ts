@@ -2,6 +2,7 @@
 // them expire, and a new leader gives all of them their time again. etcd: lessor.Promote.
 
 import {countWhile} from '../../base/count-while.ts';
+import {canChange} from '../../base/rpcs.ts';
 import type {LoggedCall} from '../../history/call-log.ts';
 import {isNoteAbout, notesAbout} from '../../history/notes.ts';
 import {stalledPeriodsIn} from '../../history/stalls.ts';
@@ -253,15 +254,15 @@ function gapsBetween(terms: readonly Term[]): Span[] {
   });
 }
 
-const CHANGE = /^(Cluster\/Member(Add|Remove|Update|Promote)|Maintenance\/MoveLeader)$/;
-
 /**
  * raft replaces a membership change by an empty entry while another one is in progress, and its call times out. The leader treats that entry as the
  * first of its term. During a transfer, the leader drops all proposals, also revocations; if it fails, no event shows it. etcd: stepLeader, applyEntryNormal.
  */
 function droppedChangeOf({method, callUs, returnUs = callUs, outcome}: LoggedCall): Span[] {
   const isAnswered = outcome.kind === 'ok' || (outcome.kind === 'error' && outcome.effect === 'none');
-  return isAnswered || !CHANGE.test(method) ? [] : [{fromUs: callUs, untilUs: returnUs + RECOVERY_US}];
+  return isAnswered || !canChange(method, 'members', 'leader')
+    ? []
+    : [{fromUs: callUs, untilUs: returnUs + RECOVERY_US}];
 }
 
 /** The alarm CORRUPT also rejects the revocations of expired leases. etcd: applierV3Corrupt. */

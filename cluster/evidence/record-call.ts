@@ -2,6 +2,7 @@
 // Calls that concern the key-value store become operations, also the writes that members make for locks and elections. Leases are recorded too.
 
 import type {LeaseId} from '../../base/ids.ts';
+import {rpcNameOf} from '../../base/rpcs.ts';
 import type {CallOutcome} from '../../history/call-log.ts';
 import type {KvRequest, Outcome} from '../../history/operation.ts';
 import {INTERMEDIARY_CLIENT, type OwnKeyPackage, packageFor, packageMethod} from '../../history/package-calls.ts';
@@ -35,9 +36,6 @@ export interface Caller {
 
 /** A write that a member made for the client: it may have taken effect at any time since the call. */
 const BY_MEMBER: Outcome = {kind: 'error', error: 'written by the member for its client', effect: 'unknown'};
-
-/** As the history names it: `Auth/RoleAdd`. */
-export const loggedMethod = (method: Method): string => method.slice(method.lastIndexOf('.') + 1);
 
 /** The outcome of a call as the record has it. */
 export function callOutcomeOf(result: CallResult): CallOutcome {
@@ -88,7 +86,7 @@ export function recordCall(caller: Caller, {method, request}: Call, isStreamed =
       recorder.returned(id, outcomeOf(read, ofMember(recorder, method, withHeader(recorder, method, seen))), read);
     };
   }
-  const logged = logCall(caller, loggedMethod(method), request);
+  const logged = logCall(caller, rpcNameOf(method), request);
   const byMember = whenCalled(method, request).map((write) => recorder.call(client, write));
   return (result) => {
     for (const write of byMember) recorder.returned(write, BY_MEMBER);
@@ -127,7 +125,7 @@ export function ofMember({through}: Recorder, method: Method, result: CallResult
 /** The chunks of a RangeStream can lack it. Such a response has no revision, and so no place among the operations. */
 function withHeader(recorder: Recorder, method: Method, result: CallResult): CallResult {
   if (result.kind === 'error' || Reflect.get(result.response, 'header') !== undefined) return result;
-  recorder.unexpected(memberAt(result.endpoint), {method: loggedMethod(method), problem: 'no-header'});
+  recorder.unexpected(memberAt(result.endpoint), {method: rpcNameOf(method), problem: 'no-header'});
   return {kind: 'error', code: 'Internal', message: 'the response has no header', effect: 'unknown'};
 }
 

@@ -1,11 +1,10 @@
 // explain/script/messages.ts: requests and responses with the fields of etcd's .proto files, which etcdctl, the gateway and Go share.
 
+import {rpcNameOf} from '../../base/rpcs.ts';
 import {type Fields, fieldsOf} from '../../cluster/protocol/generator/bindings.ts';
 import {type FieldShape, type Plain, sharedCodec} from '../../cluster/protocol/generator/codec.ts';
 import {type Method, RPCS} from '../../server-core/etcdserverpb/rpc.ts';
 import {variableOf} from '../script/script.ts';
-
-export const rpcNameOf = (method: Method): string => method.replace(/^.*\./, '');
 
 export const requestTypeOf = (rpc: string): string => sharedCodec().rpc(rpc).requestType;
 

@@ -1,6 +1,7 @@
 // explain/script/script.ts: a run as actions that follow each other, which people can repeat without etcdsim.
 // What a cluster chooses, such as the id of a lease, is a variable.
 
+import {canChange} from '../../base/rpcs.ts';
 import type {StartSpec} from '../../cluster/port.ts';
 import {type Fields, fieldsOf} from '../../cluster/protocol/generator/bindings.ts';
 import type {Plain} from '../../cluster/protocol/generator/codec.ts';
@@ -79,7 +80,7 @@ export function variablesIn(value: Plain | undefined): Variable[] {
 
 /** It is sent until it succeeds, because etcd rejects a change of members for a while after each start. */
 export const isRepeated = ({rpc, revision}: ActionOf<'call'>): boolean =>
-  revision !== undefined && /^Cluster\/Member(?:Add|Remove|Promote|Update)$/.test(rpc);
+  revision !== undefined && canChange(rpc, 'members');
 
 export const idOf = (member: string): Variable => ({$: 'member', name: `${member}ID`});
 

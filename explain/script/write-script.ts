@@ -2,6 +2,7 @@
 // other in the order of their responses, and of all faults only the ends of processes remain.
 
 import {groupBy} from '../../base/group-by.ts';
+import {onlyReads, rpcNameOf, serviceOf} from '../../base/rpcs.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {TranscribedCall, TranscribedStart, Transcript} from '../../cluster/control/members/transcript.ts';
 import type {StartSpec} from '../../cluster/port.ts';
@@ -10,17 +11,19 @@ import {sharedCodec} from '../../cluster/protocol/generator/codec.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Through} from '../../history/through.ts';
 import {ChosenValues} from '../script/chosen-values.ts';
-import {plainRequest, plainResponse, rpcNameOf, valueAt} from '../script/messages.ts';
+import {plainRequest, plainResponse, valueAt} from '../script/messages.ts';
 import {type Action, idOf, PROXY, type Request} from '../script/script.ts';
 
 /** The machines from which etcdsim only looks at the cluster, and those from which it also operates it. */
 const OBSERVERS: readonly string[] = ['status', 'end', 'end-of-run', 'final-read'];
 const OPERATORS: readonly string[] = ['operator', 'tools', 'faults'];
-const READS = /\/(?:Range|RangeStream|Snapshot|MemberList|Status|Hash|HashKV|Watch)$/;
 /** They end by themselves, so a plan lists them like any call. */
 const FINITE_STREAMS = /\/(?:RangeStream|Snapshot)$/;
 /** A shorter time between two actions is that of the network. */
 const PAUSE_US_MIN = 50_000;
+
+/** Reads of users go through the log, and those of leases to the leader, so a script treats them like writes. */
+const isPlainRead = (rpc: string): boolean => onlyReads(rpc) && !['Auth', 'Lease'].includes(serviceOf(rpc));
 /** They name files or addresses of the simulated machines. */
 const FLAGS_OF_MACHINES = /-file$|-urls$|tls|cert|^discovery|^auth-token$/;
 
@@ -128,7 +131,7 @@ class ScriptWriter {
     const codec = sharedCodec();
     if (OBSERVERS.includes(host) || !codec.names.includes(rpc) || rpc.startsWith('Health/')) return [];
     // An operator asks and repeats until a step is done. Only its successes have changed something.
-    if (OPERATORS.includes(host) && (READS.test(rpc) || responses.length === 0)) return [];
+    if (OPERATORS.includes(host) && (isPlainRead(rpc) || responses.length === 0)) return [];
     if (rpc === 'Watch/Watch') return this.watchStream(call);
     const isCall = rpc === 'Lease/LeaseKeepAlive' || (this.runner === 'plan' && FINITE_STREAMS.test(rpc));
     // The other streams of responses only read.
@@ -147,7 +150,7 @@ class ScriptWriter {
     const {member} = call;
     const binds = this.values.bind(rpc, response);
     // A write that reaches a member without a leader can be lost. A read at that moment may be what fails.
-    const waits = !READS.test(rpc) && this.unsettled.delete(member);
+    const waits = !isPlainRead(rpc) && this.unsettled.delete(member);
     return [
       ...(waits ? [{do: 'await', member} as const] : []),
       {do: 'call', ...request, binds, revision: Number(valueAt(response, ['header', 'revision']) ?? 0)},

@@ -1,6 +1,7 @@
 // explain/shrink/likely-requests.ts: guesses from a finding which of a plan's requests it needs. A right guess saves the
 // many trials that halving would take, and a wrong one costs a single short run.
 
+import {onlyReads, serviceOf} from '../../base/rpcs.ts';
 import {isApiCall, type PlannedCall} from '../../cluster/clients/requests/request-schema.ts';
 import {fieldsOf, textOf} from '../../cluster/protocol/generator/bindings.ts';
 import type {Plain} from '../../cluster/protocol/generator/codec.ts';
@@ -12,12 +13,7 @@ import {framesIn, hasCrashedIn, isOfEtcd} from '../story/go-stack.ts';
 
 type Guess = (call: PlannedCall) => boolean;
 
-/** The RPCs that change nothing. */
-export const READS =
-  /\/(?:Range\w*|LeaseTimeToLive|LeaseLeases|MemberList|Status|Hash\w*|Snapshot|AuthStatus|\w+(?:Get|List)|Leader|Observe|Check)$/;
-
 const rpcOf = (call: PlannedCall): string => ('rpc' in call ? call.rpc : call.op);
-export const serviceOf = (rpc: string): string => rpc.split('/')[0] ?? rpc;
 
 /** Does the request, or an operation in it, name the key or a range that contains it? */
 export function touches(request: Plain | undefined, key: string): boolean {
@@ -74,7 +70,7 @@ export function guessesFor({findings, operations, calls = []}: RunRecord): Guess
     expectations.includes(rpc) ||
     (rpc.startsWith('KV/Range') && shown.some(isReadOnly));
   const isNoRead: Guess = (call) =>
-    rpcOf(call) === 'Watch/Watch' ? services.has('Watch') : !READS.test(rpcOf(call)) || isNeededRead(rpcOf(call));
+    rpcOf(call) === 'Watch/Watch' ? services.has('Watch') : !onlyReads(rpcOf(call)) || isNeededRead(rpcOf(call));
   const isOfKey: Guess = (call) =>
     key === undefined ||
     !isApiCall(call) ||

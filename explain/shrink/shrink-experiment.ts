@@ -4,6 +4,7 @@
 
 import {isDeepStrictEqual} from 'node:util';
 import {partsByHalves} from '../../base/halves.ts';
+import {onlyReads} from '../../base/rpcs.ts';
 import type {PlannedCall} from '../../cluster/clients/requests/request-schema.ts';
 import {allMovesOf, type Experiment, type Move} from '../../cluster/probes/experiments/experiment-schema.ts';
 import type {Finding} from '../../history/findings/finding.ts';
@@ -21,7 +22,6 @@ import {simplerCalls} from './request-changes.ts';
 const SEEDS_WITHOUT_HOLD = 3;
 /** With more calls, single fields are not worth their trials. */
 const FEW_CALLS = 12;
-const READS = /\/(?:Range|RangeStream|MemberList|LeaseTimeToLive|LeaseLeases|Status|Hash|HashKV|\w+(?:Get|List))$/;
 
 /** The finding of the record that is the same failure as `like`. */
 export const sameFailureIn = (like: Finding, {findings, differences = []}: RunRecord): Finding | undefined =>
@@ -33,7 +33,7 @@ const movesIn = ({experiments}: Plan): Move[] => [
 ];
 const callsIn = (plan: Plan): PlannedCall[] =>
   movesIn(plan).flatMap((move) => (move.do === 'requests' ? move.calls : []));
-const isRead = (call: PlannedCall): boolean => call.op === 'http' || (call.op === 'call' && READS.test(call.rpc));
+const isRead = (call: PlannedCall): boolean => call.op === 'http' || (call.op === 'call' && onlyReads(call.rpc));
 
 const withEach =
   (change: (experiment: Experiment) => Experiment): Change =>

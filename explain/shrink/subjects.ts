@@ -3,6 +3,7 @@
 
 import {DEFAULTS} from '../../base/defaults.ts';
 import {withEachField} from '../../base/nested-fields.ts';
+import {canChange, onlyReads, serviceOf} from '../../base/rpcs.ts';
 import {
   type ApiCall,
   apiCallsOf,
@@ -16,17 +17,16 @@ import {isRepeated} from '../../scenarios/plan/repetitions.ts';
 import {walkPlan} from '../../scenarios/plan/walk-plan.ts';
 import {call} from '../../scenarios/search/space/calls.ts';
 import {isAboutUsers} from '../cause/failure.ts';
-import {guessesFor, READS, serviceOf} from './likely-requests.ts';
+import {guessesFor} from './likely-requests.ts';
 import type {Change} from './plan-changes.ts';
 import {onlyCalls, withEachCall, withSilentClients} from './request-changes.ts';
 
 const PUT = call('KV/Put', {key: 'p', value: 'v'});
 /** What these do is more than an entry of the log. */
-const NO_PLAIN_WRITES = /^Watch\/|^Health\/|Compact$|Defragment$|MoveLeader$|KeepAlive$/;
+const isMoreThanEntry = (rpc: string): boolean => canChange(rpc, 'history', 'file', 'leader', 'timers');
 
 const timesOf = (one: PlannedCall): number => (one.op === 'call' ? (one.times ?? 1) : 1);
-const isWrite = (one: PlannedCall): boolean =>
-  one.op === 'call' && !READS.test(one.rpc) && !NO_PLAIN_WRITES.test(one.rpc);
+const isWrite = (one: PlannedCall): boolean => one.op === 'call' && !onlyReads(one.rpc) && !isMoreThanEntry(one.rpc);
 
 /** Entries after which a follower that has missed them needs a snapshot. */
 const backlogOf = ({cluster}: Plan): number => cluster.snapshotCount + cluster.snapshotCatchUpEntries + 2;

@@ -1,6 +1,7 @@
 // explain/story/lead.ts: where a maintainer begins to look: the request that has triggered a failure, and the place in
 // etcd. Both come from the one run that shows the failure, so they need no shrinking.
 
+import {rpcNameOf} from '../../base/rpcs.ts';
 import type {TranscribedCall, Transcript} from '../../cluster/control/members/transcript.ts';
 import {sharedCodec} from '../../cluster/protocol/generator/codec.ts';
 import {describeOperation} from '../../history/findings/describe-operation.ts';
@@ -9,7 +10,7 @@ import type {Finding} from '../../history/findings/finding.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
 import type {Lead, StoryFrame} from '../../reports/story/story.ts';
 import {shortName} from '../../sim/linux/executable/go-table.ts';
-import {plainRequest, requestTypeOf, rpcNameOf} from '../script/messages.ts';
+import {plainRequest, requestTypeOf} from '../script/messages.ts';
 import {MessageText} from './actions/message-text.ts';
 import {cut} from './causality/phrases.ts';
 import {type Subject, subjectOf} from './causality/subject.ts';

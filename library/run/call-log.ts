@@ -1,4 +1,6 @@
 // library/run/call-log.ts: the calls that the code of a case made, and what it received, so that runs in two worlds can be compared.
+
+import {canChange, onlyReads} from '../../base/rpcs.ts';
 import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
 import {EtcdError} from './etcd-error.ts';
 
@@ -18,11 +20,8 @@ export interface LoggedCall {
   isRacing: boolean;
 }
 
-const READS =
-  /\/(Range|MemberList|Status|Hash|HashKV|Lease(TimeToLive|Leases)|AuthStatus|Authenticate|User(Get|List)|Role(Get|List)|Leader)$/;
-
-/** Can this RPC change the state of the cluster? */
-export const isWrite = (method: Method): boolean => !READS.test(method);
+/** Can this RPC change the state of the cluster? A new token changes no other response. */
+export const isWrite = (method: Method): boolean => !onlyReads(method) && !canChange(method, 'tokens');
 
 export class CallLog {
   readonly calls: LoggedCall[] = [];

@@ -6,12 +6,12 @@ import type {Env} from '../../base/env/env.ts';
 import type {Fiber, Waitable} from '../../base/env/fiber.ts';
 import {Deadline, select, sleepUs, until} from '../../base/env/fiber.ts';
 import type {Random} from '../../base/random.ts';
+import {rpcNameOf} from '../../base/rpcs.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import {type AvoidedTraffic, maySend} from '../../cluster/clients/traffic/workloads/known-defects.ts';
 import {untilMet} from '../../cluster/control/members/expectations.ts';
 import type {Transcript} from '../../cluster/control/members/transcript.ts';
 import {loggedFields} from '../../cluster/evidence/auth-calls.ts';
-import {loggedMethod} from '../../cluster/evidence/record-call.ts';
 import {RecordedClient} from '../../cluster/evidence/recorded-client.ts';
 import {callOf, outcomeOf} from '../../cluster/evidence/translate.ts';
 import type {OperatedCluster} from '../../cluster/operator/audit-step.ts';
@@ -154,7 +154,7 @@ export class Auditor {
 
   /** An audit judges a response as soon as it has it. So a wrong result at this moment is one of this RPC. */
   get justAnswered(): string | undefined {
-    return this.lastAnswer?.atUs === this.nowUs ? loggedMethod(this.lastAnswer.method) : undefined;
+    return this.lastAnswer?.atUs === this.nowUs ? rpcNameOf(this.lastAnswer.method) : undefined;
   }
 
   /** Makes a call that must have the expected result. Returns the response; undefined: an expected error. */

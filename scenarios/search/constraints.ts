@@ -1,6 +1,7 @@
 // scenarios/search/constraints.ts: the one table of what a drawn or changed plan must not contain, each with its reason.
 // A plan that a user writes is not limited by it.
 
+import {canChange} from '../../base/rpcs.ts';
 import {type ApiCall, apiCallsOf, isApiCall, type PlannedCall} from '../../cluster/clients/requests/request-schema.ts';
 import {canHaveUsers, hasUsers} from '../../cluster/clients/traffic/users.ts';
 import {type AvoidedTraffic, maySend} from '../../cluster/clients/traffic/workloads/known-defects.ts';
@@ -124,10 +125,10 @@ export const CONSTRAINTS: readonly Constraint[] = [
     what: 'changes of members, alarms and downgrades by requests, during steps',
     why: 'the operator expects the members that it has added itself, and waits until they are healthy',
     holds: hasSteps,
-    call: without(
-      /^Cluster\/Member(Add|Update|Remove|Promote)$|Alarm$|Downgrade$/,
-      ({action}) => action !== 'GET' && action !== 'VALIDATE',
-    ),
+    call: (call, {action}) =>
+      canChange(call.rpc, 'members', 'alarms', 'version') && action !== 'GET' && action !== 'VALIDATE'
+        ? undefined
+        : call,
   },
   {
     what: 'changes of users by requests, next to the workload `users`',

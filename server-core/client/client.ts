@@ -16,6 +16,7 @@ import type {Env} from '../../base/env/env.ts';
 import type {Fiber, Waitable} from '../../base/env/fiber.ts';
 import {after, select, sleepUs} from '../../base/env/fiber.ts';
 import {Promised} from '../../base/env/sync.ts';
+import {retryOf} from '../../base/rpcs.ts';
 import type {CallMetadata, Method} from '../api/payloads.ts';
 import type {AuthenticateRequest, AuthenticateResponse} from '../etcdserverpb/auth-messages.ts';
 import type {MembersResponse} from '../etcdserverpb/cluster-messages.ts';
@@ -34,7 +35,7 @@ import {Credentials} from './credentials.ts';
 import type {Effect} from './effects.ts';
 import {effectOf} from './effects.ts';
 import type {Endpoint, KeepAliveOptions} from './endpoint.ts';
-import {backoffUs, isRepeatableMethod, isSafeRetry, TRIES_MAX} from './retry-policy.ts';
+import {backoffUs, isSafeRetry, TRIES_MAX} from './retry-policy.ts';
 
 /** How often a full send buffer is checked again. */
 const FULL_BUFFER_RETRY_US = 5_000;
@@ -193,7 +194,7 @@ export class Client {
 
   /** etcd: unaryClientInterceptor. */
   private *callWithin(call: Call, context: CallContext): Fiber<CallResult> {
-    const isRepeatable = call.isRepeatable ?? isRepeatableMethod(call.method);
+    const isRepeatable = call.isRepeatable ?? retryOf(call.method) === 'repeated';
     // An earlier attempt may still take effect although the last one was rejected.
     let effect: Effect = 'none';
     let last: CallError | undefined;

@@ -4,7 +4,7 @@ import {Random} from '../../base/random.ts';
 import {type RpcError, rpcError} from '../rpctypes/error.ts';
 import {clientBehaviours} from './behaviours.ts';
 import {asToldToUser, isHalting} from './call-errors.ts';
-import {backoffUs, isRepeatableMethod, isSafeRetry} from './retry-policy.ts';
+import {backoffUs, isSafeRetry} from './retry-policy.ts';
 
 const LEARNER = 'etcdserver: rpc not supported for learner';
 
@@ -83,14 +83,4 @@ test('a pause comes after each quorum of endpoints, 25 ms and a tenth more or le
   expect(Math.min(...drawn)).toBeGreaterThanOrEqual(22_500);
   expect(Math.max(...drawn)).toBeLessThanOrEqual(27_500);
   expect(new Set(drawn).size).toBeGreaterThan(100);
-});
-
-test('grants, revokes and alarms are treated as repeatable, transactions do not', () => {
-  expect(isRepeatableMethod('/etcdserverpb.Lease/LeaseGrant')).toBe(true);
-  expect(isRepeatableMethod('/etcdserverpb.Lease/LeaseRevoke')).toBe(true);
-  expect(isRepeatableMethod('/etcdserverpb.Maintenance/Alarm')).toBe(true);
-  expect(isRepeatableMethod('/etcdserverpb.KV/Range')).toBe(true);
-  expect(isRepeatableMethod('/etcdserverpb.KV/Txn')).toBe(false);
-  expect(isRepeatableMethod('/etcdserverpb.KV/Compact')).toBe(false);
-  expect(isRepeatableMethod('/etcdserverpb.Auth/Authenticate')).toBe(false);
 });

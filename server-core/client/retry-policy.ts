@@ -1,7 +1,6 @@
 // server-core/client/retry-policy.ts: which calls clientv3 makes again after which errors, and how long it waits in between.
 // etcd: client/v3 retry.go, retry_interceptor.go (isSafeRetry), options.go, client.go (roundRobinQuorumBackoff).
 import type {Random} from '../../base/random.ts';
-import type {Method} from '../api/payloads.ts';
 import type {RpcError} from '../rpctypes/error.ts';
 import type {ClientBehaviours} from './behaviours.ts';
 import {asToldToUser, isContextError} from './call-errors.ts';
@@ -11,28 +10,6 @@ export const TRIES_MAX = 100;
 /** defaultBackoffWaitBetween, ± defaultBackoffJitterFraction of it. */
 const WAIT_US = 25_000;
 const WAIT_JITTER_US = 2_500;
-
-/** Calls that retry.go marks as repeatable. Grants and revokes are among them although they change something. */
-const REPEATABLE: ReadonlySet<Method> = new Set<Method>([
-  '/etcdserverpb.KV/Range',
-  '/etcdserverpb.Lease/LeaseTimeToLive',
-  '/etcdserverpb.Lease/LeaseLeases',
-  '/etcdserverpb.Lease/LeaseGrant',
-  '/etcdserverpb.Lease/LeaseRevoke',
-  '/etcdserverpb.Cluster/MemberList',
-  '/etcdserverpb.Maintenance/Alarm',
-  '/etcdserverpb.Maintenance/Status',
-  '/etcdserverpb.Maintenance/Hash',
-  '/etcdserverpb.Maintenance/HashKV',
-  '/etcdserverpb.Maintenance/MoveLeader',
-  '/etcdserverpb.Auth/UserList',
-  '/etcdserverpb.Auth/UserGet',
-  '/etcdserverpb.Auth/RoleGet',
-  '/etcdserverpb.Auth/RoleList',
-]);
-
-/** Does clientv3 make this call again when the server is unavailable? */
-export const isRepeatableMethod = (method: Method): boolean => REPEATABLE.has(method);
 
 /** What the old balancer said when nothing had been sent. The only errors after which a write is made again. */
 const NOTHING_SENT: ReadonlySet<string> = new Set([

@@ -1,5 +1,6 @@
 // server-core/etcdserverpb/rpc.ts: every RPC of the client port by its full gRPC name, with the codecs of its messages.
 // Which of them a release serves is the API layer's to say.
+import type {RpcName} from '../../base/rpcs.ts';
 import * as auth from './auth-messages.ts';
 import * as cluster from './cluster-messages.ts';
 import * as concurrency from './concurrency-messages.ts';
@@ -14,94 +15,78 @@ import * as watch from './watch-messages.ts';
 /** How requests and responses follow each other. */
 export type RpcKind = 'unary' | 'server-stream' | 'bidirectional';
 
-/**
- * The most that an RPC can do. A `write` changes the data that members replicate: keys, leases, users, members or alarms.
- * An `action` changes something else, such as the leader, a file, a token or the timer of a lease.
- */
-type RpcEffect = 'read' | 'action' | 'write';
-
 export interface Rpc {
   readonly kind: RpcKind;
-  readonly effect: RpcEffect;
   readonly request: Message<object>;
   readonly response: Message<object>;
 }
 
-const unary =
-  (effect: RpcEffect) =>
+const ofKind =
+  (kind: RpcKind) =>
   (request: unknown, response: unknown): Rpc => ({
-    kind: 'unary',
-    effect,
+    kind,
     request: request as Message<object>,
     response: response as Message<object>,
   });
-const read = unary('read');
-const act = unary('action');
-const write = unary('write');
+const unary = ofKind('unary');
+const serverStream = ofKind('server-stream');
+const bidirectional = ofKind('bidirectional');
 
+/** An RPC compiles only if it has a row in base/rpcs.ts. */
 const TABLE = {
-  '/etcdserverpb.KV/Range': read(kv.rangeRequestMessage, kv.rangeResponseMessage),
-  '/etcdserverpb.KV/RangeStream': {...read(kv.rangeRequestMessage, kv.rangeStreamResponse), kind: 'server-stream'},
-  '/etcdserverpb.KV/Put': write(kv.putRequestMessage, kv.putResponseMessage),
-  '/etcdserverpb.KV/DeleteRange': write(kv.deleteRangeRequestMessage, kv.deleteRangeResponseMessage),
-  '/etcdserverpb.KV/Txn': write(kv.txnRequestMessage, kv.txnResponseMessage),
-  '/etcdserverpb.KV/Compact': write(kv.compactionRequestMessage, kv.compactionResponseMessage),
-  '/etcdserverpb.Watch/Watch': {...read(watch.watchRequest, watch.watchResponse), kind: 'bidirectional'},
-  '/etcdserverpb.Lease/LeaseGrant': write(lease.leaseGrantRequest, lease.leaseGrantResponse),
-  '/etcdserverpb.Lease/LeaseRevoke': write(lease.leaseRevokeRequest, lease.leaseRevokeResponse),
-  '/etcdserverpb.Lease/LeaseKeepAlive': {
-    ...act(lease.leaseKeepAliveRequest, lease.leaseKeepAliveResponse),
-    kind: 'bidirectional',
-  },
-  '/etcdserverpb.Lease/LeaseTimeToLive': read(lease.leaseTimeToLiveRequest, lease.leaseTimeToLiveResponse),
-  '/etcdserverpb.Lease/LeaseLeases': read(lease.leaseLeasesRequest, lease.leaseLeasesResponse),
-  '/etcdserverpb.Cluster/MemberAdd': write(cluster.memberAddRequest, cluster.memberAddResponse),
-  '/etcdserverpb.Cluster/MemberRemove': write(cluster.memberRemoveRequest, cluster.membersResponse),
-  '/etcdserverpb.Cluster/MemberUpdate': write(cluster.memberUpdateRequest, cluster.membersResponse),
-  '/etcdserverpb.Cluster/MemberList': read(cluster.memberListRequest, cluster.membersResponse),
-  '/etcdserverpb.Cluster/MemberPromote': write(cluster.memberPromoteRequest, cluster.membersResponse),
-  '/etcdserverpb.Maintenance/Alarm': write(maintenance.alarmRequest, maintenance.alarmResponse),
-  '/etcdserverpb.Maintenance/Status': read(maintenance.statusRequest, maintenance.statusResponse),
-  '/etcdserverpb.Maintenance/Defragment': act(maintenance.defragmentRequest, headerOnly),
-  '/etcdserverpb.Maintenance/Hash': read(maintenance.hashRequest, maintenance.hashResponse),
-  '/etcdserverpb.Maintenance/HashKV': read(maintenance.hashKvRequest, maintenance.hashKvResponse),
-  '/etcdserverpb.Maintenance/Snapshot': {
-    ...read(maintenance.snapshotRequest, maintenance.snapshotResponse),
-    kind: 'server-stream',
-  },
-  '/etcdserverpb.Maintenance/MoveLeader': act(maintenance.moveLeaderRequest, headerOnly),
-  '/etcdserverpb.Maintenance/Downgrade': write(maintenance.downgradeRequest, maintenance.downgradeResponse),
-  '/etcdserverpb.Auth/AuthEnable': write(auth.authEnableRequest, headerOnly),
-  '/etcdserverpb.Auth/AuthDisable': write(auth.authDisableRequest, headerOnly),
-  '/etcdserverpb.Auth/AuthStatus': read(auth.authStatusRequest, auth.authStatusResponse),
-  '/etcdserverpb.Auth/Authenticate': act(auth.authenticateRequest, auth.authenticateResponse),
-  '/etcdserverpb.Auth/UserAdd': write(auth.authUserAddRequest, headerOnly),
-  '/etcdserverpb.Auth/UserGet': read(auth.authUserGetRequest, auth.authUserGetResponse),
-  '/etcdserverpb.Auth/UserList': read(emptyRequest, auth.authUserListResponse),
-  '/etcdserverpb.Auth/UserDelete': write(auth.authUserDeleteRequest, headerOnly),
-  '/etcdserverpb.Auth/UserChangePassword': write(auth.authUserChangePasswordRequest, headerOnly),
-  '/etcdserverpb.Auth/UserGrantRole': write(auth.authUserGrantRoleRequest, headerOnly),
-  '/etcdserverpb.Auth/UserRevokeRole': write(auth.authUserRevokeRoleRequest, headerOnly),
-  '/etcdserverpb.Auth/RoleAdd': write(auth.authRoleAddRequest, headerOnly),
-  '/etcdserverpb.Auth/RoleGet': read(auth.authRoleGetRequest, auth.authRoleGetResponse),
-  '/etcdserverpb.Auth/RoleList': read(emptyRequest, auth.authRoleListResponse),
-  '/etcdserverpb.Auth/RoleDelete': write(auth.authRoleDeleteRequest, headerOnly),
-  '/etcdserverpb.Auth/RoleGrantPermission': write(auth.authRoleGrantPermissionRequest, headerOnly),
-  '/etcdserverpb.Auth/RoleRevokePermission': write(auth.authRoleRevokePermissionRequest, headerOnly),
-  '/v3electionpb.Election/Campaign': write(concurrency.campaignRequest, concurrency.campaignResponse),
-  '/v3electionpb.Election/Proclaim': write(concurrency.proclaimRequest, headerOnly),
-  '/v3electionpb.Election/Leader': read(concurrency.leaderRequest, concurrency.leaderResponse),
-  '/v3electionpb.Election/Observe': {
-    ...read(concurrency.leaderRequest, concurrency.leaderResponse),
-    kind: 'server-stream',
-  },
-  '/v3electionpb.Election/Resign': write(concurrency.resignRequest, headerOnly),
-  '/v3lockpb.Lock/Lock': write(concurrency.lockRequest, concurrency.lockResponse),
-  '/v3lockpb.Lock/Unlock': write(concurrency.unlockRequest, headerOnly),
-  '/grpc.health.v1.Health/Check': read(healthCheckRequest, healthCheckResponse),
-  '/grpc.health.v1.Health/List': read(emptyRequest, healthListResponse),
-  '/grpc.health.v1.Health/Watch': {...read(healthCheckRequest, healthCheckResponse), kind: 'server-stream'},
-} as const satisfies Record<string, Rpc>;
+  '/etcdserverpb.KV/Range': unary(kv.rangeRequestMessage, kv.rangeResponseMessage),
+  '/etcdserverpb.KV/RangeStream': serverStream(kv.rangeRequestMessage, kv.rangeStreamResponse),
+  '/etcdserverpb.KV/Put': unary(kv.putRequestMessage, kv.putResponseMessage),
+  '/etcdserverpb.KV/DeleteRange': unary(kv.deleteRangeRequestMessage, kv.deleteRangeResponseMessage),
+  '/etcdserverpb.KV/Txn': unary(kv.txnRequestMessage, kv.txnResponseMessage),
+  '/etcdserverpb.KV/Compact': unary(kv.compactionRequestMessage, kv.compactionResponseMessage),
+  '/etcdserverpb.Watch/Watch': bidirectional(watch.watchRequest, watch.watchResponse),
+  '/etcdserverpb.Lease/LeaseGrant': unary(lease.leaseGrantRequest, lease.leaseGrantResponse),
+  '/etcdserverpb.Lease/LeaseRevoke': unary(lease.leaseRevokeRequest, lease.leaseRevokeResponse),
+  '/etcdserverpb.Lease/LeaseKeepAlive': bidirectional(lease.leaseKeepAliveRequest, lease.leaseKeepAliveResponse),
+  '/etcdserverpb.Lease/LeaseTimeToLive': unary(lease.leaseTimeToLiveRequest, lease.leaseTimeToLiveResponse),
+  '/etcdserverpb.Lease/LeaseLeases': unary(lease.leaseLeasesRequest, lease.leaseLeasesResponse),
+  '/etcdserverpb.Cluster/MemberAdd': unary(cluster.memberAddRequest, cluster.memberAddResponse),
+  '/etcdserverpb.Cluster/MemberRemove': unary(cluster.memberRemoveRequest, cluster.membersResponse),
+  '/etcdserverpb.Cluster/MemberUpdate': unary(cluster.memberUpdateRequest, cluster.membersResponse),
+  '/etcdserverpb.Cluster/MemberList': unary(cluster.memberListRequest, cluster.membersResponse),
+  '/etcdserverpb.Cluster/MemberPromote': unary(cluster.memberPromoteRequest, cluster.membersResponse),
+  '/etcdserverpb.Maintenance/Alarm': unary(maintenance.alarmRequest, maintenance.alarmResponse),
+  '/etcdserverpb.Maintenance/Status': unary(maintenance.statusRequest, maintenance.statusResponse),
+  '/etcdserverpb.Maintenance/Defragment': unary(maintenance.defragmentRequest, headerOnly),
+  '/etcdserverpb.Maintenance/Hash': unary(maintenance.hashRequest, maintenance.hashResponse),
+  '/etcdserverpb.Maintenance/HashKV': unary(maintenance.hashKvRequest, maintenance.hashKvResponse),
+  '/etcdserverpb.Maintenance/Snapshot': serverStream(maintenance.snapshotRequest, maintenance.snapshotResponse),
+  '/etcdserverpb.Maintenance/MoveLeader': unary(maintenance.moveLeaderRequest, headerOnly),
+  '/etcdserverpb.Maintenance/Downgrade': unary(maintenance.downgradeRequest, maintenance.downgradeResponse),
+  '/etcdserverpb.Auth/AuthEnable': unary(auth.authEnableRequest, headerOnly),
+  '/etcdserverpb.Auth/AuthDisable': unary(auth.authDisableRequest, headerOnly),
+  '/etcdserverpb.Auth/AuthStatus': unary(auth.authStatusRequest, auth.authStatusResponse),
+  '/etcdserverpb.Auth/Authenticate': unary(auth.authenticateRequest, auth.authenticateResponse),
+  '/etcdserverpb.Auth/UserAdd': unary(auth.authUserAddRequest, headerOnly),
+  '/etcdserverpb.Auth/UserGet': unary(auth.authUserGetRequest, auth.authUserGetResponse),
+  '/etcdserverpb.Auth/UserList': unary(emptyRequest, auth.authUserListResponse),
+  '/etcdserverpb.Auth/UserDelete': unary(auth.authUserDeleteRequest, headerOnly),
+  '/etcdserverpb.Auth/UserChangePassword': unary(auth.authUserChangePasswordRequest, headerOnly),
+  '/etcdserverpb.Auth/UserGrantRole': unary(auth.authUserGrantRoleRequest, headerOnly),
+  '/etcdserverpb.Auth/UserRevokeRole': unary(auth.authUserRevokeRoleRequest, headerOnly),
+  '/etcdserverpb.Auth/RoleAdd': unary(auth.authRoleAddRequest, headerOnly),
+  '/etcdserverpb.Auth/RoleGet': unary(auth.authRoleGetRequest, auth.authRoleGetResponse),
+  '/etcdserverpb.Auth/RoleList': unary(emptyRequest, auth.authRoleListResponse),
+  '/etcdserverpb.Auth/RoleDelete': unary(auth.authRoleDeleteRequest, headerOnly),
+  '/etcdserverpb.Auth/RoleGrantPermission': unary(auth.authRoleGrantPermissionRequest, headerOnly),
+  '/etcdserverpb.Auth/RoleRevokePermission': unary(auth.authRoleRevokePermissionRequest, headerOnly),
+  '/v3electionpb.Election/Campaign': unary(concurrency.campaignRequest, concurrency.campaignResponse),
+  '/v3electionpb.Election/Proclaim': unary(concurrency.proclaimRequest, headerOnly),
+  '/v3electionpb.Election/Leader': unary(concurrency.leaderRequest, concurrency.leaderResponse),
+  '/v3electionpb.Election/Observe': serverStream(concurrency.leaderRequest, concurrency.leaderResponse),
+  '/v3electionpb.Election/Resign': unary(concurrency.resignRequest, headerOnly),
+  '/v3lockpb.Lock/Lock': unary(concurrency.lockRequest, concurrency.lockResponse),
+  '/v3lockpb.Lock/Unlock': unary(concurrency.unlockRequest, headerOnly),
+  '/grpc.health.v1.Health/Check': unary(healthCheckRequest, healthCheckResponse),
+  '/grpc.health.v1.Health/List': unary(emptyRequest, healthListResponse),
+  '/grpc.health.v1.Health/Watch': serverStream(healthCheckRequest, healthCheckResponse),
+} as const satisfies Record<`/${string}.${RpcName}`, Rpc>;
 
 /** The full name of an RPC. */
 export type Method = keyof typeof TABLE;

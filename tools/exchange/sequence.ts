@@ -4,6 +4,7 @@
 // remain. It omits reads (they leave nothing on a disk), leases that would expire before they are checked, and
 // operations whose result differs between members (18667: see withoutPast).
 import {Random} from '../../base/random.ts';
+import {canChange, canWrite, serviceOf} from '../../base/rpcs.ts';
 import {fixedCall, reference} from '../../cluster/protocol/generator/arbitraries.ts';
 import {type CallOp, flatten} from '../../cluster/protocol/generator/call-sequence.ts';
 import type {Plain} from '../../cluster/protocol/generator/codec.ts';
@@ -47,19 +48,6 @@ const DRAWN_OPS_MAX = 500;
 const TTL_MIN = 600;
 const GIVEN_LEASES = [201, 202, 203] as const;
 
-const KEPT_RPCS: ReadonlySet<string> = new Set([
-  ...['Put', 'DeleteRange', 'Txn', 'Compact'].map((name) => `KV/${name}`),
-  ...['LeaseGrant', 'LeaseRevoke'].map((name) => `Lease/${name}`),
-  ...['AuthEnable', 'AuthDisable', 'Authenticate', 'UserAdd', 'UserDelete', 'UserChangePassword'].map(
-    (name) => `Auth/${name}`,
-  ),
-  ...['UserGrantRole', 'UserRevokeRole', 'RoleAdd', 'RoleDelete', 'RoleGrantPermission', 'RoleRevokePermission'].map(
-    (name) => `Auth/${name}`,
-  ),
-  ...['MemberAdd', 'MemberRemove', 'MemberUpdate', 'MemberPromote'].map((name) => `Cluster/${name}`),
-  ...['Alarm', 'Defragment'].map((name) => `Maintenance/${name}`),
-]);
-
 /** The sequence of a seed. */
 export function drawSequence(seed: number, release: string, direction: Direction): Sequence {
   const random = Random.fromSeed(seed).stream(`exchange/${direction}`);
@@ -86,7 +74,8 @@ export function drawSequence(seed: number, release: string, direction: Direction
 }
 
 function isKept({rpc, request}: CallOp): boolean {
-  if (!KEPT_RPCS.has(rpc)) return false;
+  const leavesTraces = canWrite(rpc) || canChange(rpc, 'tokens', 'file');
+  if (!leavesTraces || canChange(rpc, 'version') || ['Lock', 'Election'].includes(serviceOf(rpc))) return false;
   return rpc !== 'Lease/LeaseGrant' || Number((request as {readonly TTL?: Plain}).TTL) >= TTL_MIN;
 }
 

@@ -1,6 +1,7 @@
 // cluster/clients/outside/history-calls.ts: the RPCs of real clients in the history, whether they came by gRPC or through the JSON gateway.
 // One request on the wire is one operation: the members are judged, and not what a client repeats.
 import {concatBytes} from '../../../base/byte-string.ts';
+import {rpcNameOf} from '../../../base/rpcs.ts';
 import {noteOfInput} from '../../../history/case-steps.ts';
 import type {CallError} from '../../../server-core/client/client.ts';
 import type {RangeChunk} from '../../../server-core/etcdserverpb/kv-messages.ts';
@@ -11,7 +12,7 @@ import {ERR_REQUEST_TOO_LARGE} from '../../../server-core/rpctypes/errors.ts';
 import {unknownBytesOf} from '../../../server-core/server/unknown-bytes.ts';
 import {seenInSnapshot} from '../../evidence/received-snapshot.ts';
 import type {Caller} from '../../evidence/record-call.ts';
-import {callOutcomeOf, logCall, loggedMethod, RecordedRenewals, recordCall} from '../../evidence/record-call.ts';
+import {callOutcomeOf, logCall, RecordedRenewals, recordCall} from '../../evidence/record-call.ts';
 import type {WatchRecording} from '../../evidence/record-watch.ts';
 import {RecordedWatches} from './history-watches.ts';
 
@@ -86,7 +87,7 @@ function joinedRange(messages: readonly object[]): object {
 }
 
 function renewals(caller: Caller, member: string): RecordedRpc {
-  const method = loggedMethod('/etcdserverpb.Lease/LeaseKeepAlive');
+  const method = rpcNameOf('/etcdserverpb.Lease/LeaseKeepAlive');
   const recorded = new RecordedRenewals(caller.recorder, member);
   // Each request can use the token of the stream, which then does not expire.
   const logged = caller.user === undefined ? undefined : logCall(caller, method, {});

@@ -1,8 +1,8 @@
 // cluster/clients/requests/request-contents.ts: what a request of a plan contains, and whether it writes.
 import {objectsIn, valuesNamed, withEachField} from '../../../base/nested-fields.ts';
-import {isMethod, RPCS} from '../../../server-core/etcdserverpb/rpc.ts';
+import {canWrite} from '../../../base/rpcs.ts';
 import {type Reference, referenceSchema} from '../../protocol/generator/call-sequence.ts';
-import {type Plain, sharedCodec} from '../../protocol/generator/codec.ts';
+import type {Plain} from '../../protocol/generator/codec.ts';
 import type {ApiCall} from './request-schema.ts';
 
 export const referencesIn = (request: Plain | undefined): Reference[] =>
@@ -37,6 +37,5 @@ export function isWrite({rpc, request = {}}: Pick<ApiCall, 'rpc' | 'request'>): 
   if (rpc === 'KV/Txn') return hasOperation(request, 'request_put') || hasOperation(request, 'request_delete_range');
   if (rpc === 'Maintenance/Alarm') return action !== 'GET' && action !== 0;
   if (rpc === 'Maintenance/Downgrade') return action !== 'VALIDATE' && action !== 0;
-  const {path} = sharedCodec().rpc(rpc);
-  return isMethod(path) && RPCS[path].effect === 'write';
+  return canWrite(rpc);
 }

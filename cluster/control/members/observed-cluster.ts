@@ -3,11 +3,11 @@
 
 import type {Promised} from '../../../base/env/sync.ts';
 import type {MemberId} from '../../../base/ids.ts';
+import {rpcNameOf} from '../../../base/rpcs.ts';
 import {switchedOff} from '../../../history/exemptions.ts';
 import {type Finding, finding} from '../../../history/findings/finding.ts';
 import type {TimelineEvent} from '../../../history/timeline.ts';
 import type {PendingWatches} from '../../evidence/late-watches.ts';
-import {loggedMethod} from '../../evidence/record-call.ts';
 import type {WatchRecording} from '../../evidence/record-watch.ts';
 import {Recorder} from '../../evidence/recorder.ts';
 import type {RemovalState} from '../../evidence/removals.ts';
@@ -67,7 +67,7 @@ export abstract class ObservedCluster implements ClusterHistory, ClusterView {
       received: (payload) => tap?.received(payload),
       malformed: (path, problem) => {
         const {recorder} = this.historyOf(member);
-        const method = loggedMethod(path);
+        const method = rpcNameOf(path);
         if (problem !== 'endless') return recorder.unexpected(member, {method, problem});
         recorder.report(finding('stream-without-end', {...this.senderOf(member, method), method, atUs: this.nowUs()}));
       },

@@ -6,6 +6,7 @@ import {must} from '../../../base/assert.ts';
 import type {ByteString} from '../../../base/byte-string.ts';
 import type {FileData} from '../../../base/env/file-image.ts';
 import {groupBy} from '../../../base/group-by.ts';
+import {canChange, rpcNameOf, serviceOf} from '../../../base/rpcs.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
 import {type Finding, finding} from '../../../history/findings/finding.ts';
 import {isDifference} from '../../../history/findings/independent.ts';
@@ -31,8 +32,10 @@ const DIFFERENCES_MAX = 10;
  * are left out while it is over this allowance, of which it can save up one second.
  */
 const READ_BYTES_PER_SECOND = 2 * 1024 * 1024;
-const ABOUT_MEMBERS = /\.Cluster\/|\/MoveLeader$/;
 const NO_PROGRESS: Progress = {index: 0, revision: 0};
+
+const isAboutMembers = (method: string): boolean =>
+  serviceOf(rpcNameOf(method)) === 'Cluster' || canChange(method, 'leader');
 
 interface SeenDatabase {
   readonly process: SeenProcess;
@@ -180,7 +183,7 @@ export class Specification {
       watchStreams.flatMap(watchesOn).map((watch) => [member, watch] as const),
     );
     const {comparesMembers} = this;
-    const counts = ({method}: SeenCall): boolean => comparesMembers || !ABOUT_MEMBERS.test(method);
+    const counts = ({method}: SeenCall): boolean => comparesMembers || !isAboutMembers(method);
     const responses = new ResponseComparison(state, this.owners, [
       ...group.flatMap(({member, calls}) => calls.filter(counts).map((call) => [member, call] as const)),
       ...watches.flatMap(([member, watch]) => creationOf(watch).map((call) => [member, call] as const)),

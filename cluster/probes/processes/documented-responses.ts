@@ -2,20 +2,17 @@
 // notices a code that stops the retries of clientv3, although the same request succeeds later.
 
 import {fromBytes} from '../../../base/byte-string.ts';
+import {retryOf, rpcNameOf} from '../../../base/rpcs.ts';
 import {brokenFields} from '../../../checkers/processes/documented-fields.ts';
 import {type Finding, finding} from '../../../history/findings/finding.ts';
 import type {ClientPayload} from '../../../server-core/api/payloads.ts';
 import {RPCS} from '../../../server-core/etcdserverpb/rpc.ts';
-import {loggedMethod} from '../../evidence/record-call.ts';
 import type {ClusterPort} from '../../port.ts';
 import type {PayloadTap} from '../../protocol/wire/wire-network.ts';
 import {isWithoutAnswer} from './use.ts';
 
 type Call = Extract<ClientPayload, {readonly kind: 'call' | 'open'}>;
 
-/** The calls that clientv3 repeats by itself after Unavailable, and only then. etcd: withRepeatable in client/v3/retry.go. */
-const REPEATED =
-  /^(?:KV\/Range|Lease\/\w+|Cluster\/MemberList|Maintenance\/(?:Alarm|Status|Hash|HashKV|Snapshot|MoveLeader)|Auth\/(?:User|Role)(?:List|Get))$/;
 /** No call is repeated when its own time is over, or after a failure of the disk. */
 const IS_FINAL = /context (?:deadline exceeded|canceled)|input\/output error|no space left/;
 
@@ -52,15 +49,16 @@ export class DocumentedResponses {
 
   private judge(member: string, call: Call, payload: ClientPayload): void {
     const {port, unknown} = this;
-    const method = loggedMethod(call.method);
+    const method = rpcNameOf(call.method);
+    const isRepeated = retryOf(method) === 'repeated';
     if (payload.kind === 'reply' || payload.kind === 'message') {
       const isOfStream = payload.kind === 'message';
       const broken = brokenFields(member, method, isOfStream ? payload.message : payload.response, isOfStream);
       for (const found of broken) port.recorder.report({...found, ...port.place()});
-      if (unknown.size > 0 && REPEATED.test(method)) this.succeeded(attemptOf(call));
+      if (unknown.size > 0 && isRepeated) this.succeeded(attemptOf(call));
     }
     const error = payload.kind === 'failure' || payload.kind === 'end' ? payload.error : undefined;
-    if (error?.code !== 'Unknown' || !REPEATED.test(method) || IS_FINAL.test(error.message)) return;
+    if (error?.code !== 'Unknown' || !isRepeated || IS_FINAL.test(error.message)) return;
     // A refusal ends when somebody changes the permissions or the data, and no retry does that.
     if (!isWithoutAnswer(error)) return;
     const found = finding('code-stops-retries', {member, method, error: error.message, ...port.place()});

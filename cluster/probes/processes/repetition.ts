@@ -1,5 +1,6 @@
 // cluster/probes/processes/repetition.ts: makes some actions of a run again, lets their clients leave, and removes their data.
 import {after, type Fiber, sleepUs, until} from '../../../base/env/fiber.ts';
+import {canChange} from '../../../base/rpcs.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
 import {referencesIn} from '../../clients/requests/request-contents.ts';
 import {isApiCall, type PlannedCall} from '../../clients/requests/request-schema.ts';
@@ -17,8 +18,6 @@ const ENDS_PROCESS: readonly Fault['kind'][] = [
   'disk-full',
   'bad-sectors',
 ];
-/** After these, the data could not be removed, or the members would be others. */
-const LASTS = /^Auth\/AuthEnable$|^Cluster\/Member(?:Add|Remove|Update|Promote)$|^Maintenance\/Downgrade$/;
 /** Longer pauses and faults are cut to this. */
 const LENGTH_US_MAX = 2 * SECOND_US;
 /** For the responses and events that are on their way, and for the members to notice that a client has left. */
@@ -42,7 +41,10 @@ export function canBeRepeated(action: Action): boolean {
   return !crashes && !ENDS_PROCESS.includes(fault.kind) && fault.kind !== 'clock';
 }
 
-const isRepeated = (call: PlannedCall): boolean => !isApiCall(call) || !LASTS.test(call.rpc);
+/** After these, the data could not be removed, or the members would be others. */
+const lasts = (rpc: string): boolean => rpc === 'Auth/AuthEnable' || canChange(rpc, 'members', 'version');
+
+const isRepeated = (call: PlannedCall): boolean => !isApiCall(call) || !lasts(call.rpc);
 
 const callsIn = (actions: readonly Action[]): PlannedCall[] =>
   actions.flatMap((action) => ('calls' in action ? action.calls.filter(isRepeated) : []));

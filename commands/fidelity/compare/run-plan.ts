@@ -2,6 +2,7 @@
 // every operation the deliveries of streams and open calls are compared too (reconcile.ts). A cluster whose time costs
 // nothing (the simulated one) runs first, and shows how much to wait for from the other.
 
+import {onlyReads} from '../../../base/rpcs.ts';
 import {reasonIn} from '../../../cluster/engines/binary/last-words.ts';
 import {rootAgain} from '../../../cluster/protocol/generator/auth.ts';
 import {fieldsOf, metadataOfOp, NEEDS_TOKEN, resolve} from '../../../cluster/protocol/generator/bindings.ts';
@@ -196,7 +197,6 @@ async function storeIndex(run: Run, member: number, index: number): Promise<void
 
 /** The leader answers these from what it has applied, which can be less than a follower has. */
 const ANSWERED_BY_LEADER = /TimeToLive$|KeepAlive$/;
-const READ_ONLY = /KV\/Range$|List$|Get$|Status$|Hash|TimeToLive$|Leases$|Leader$|Observe$|Snapshot$|Watch$/;
 
 /**
  * A linearizable read makes a member apply everything that the others have acknowledged. etcd waits before it checks
@@ -212,7 +212,7 @@ async function catchUpMember(run: Run, op: SingleOp): Promise<void> {
     const request = run.codec.encode(rpc, {key: 'catch-up', count_only: true});
     await bothSides(run, ({world}) => world.call(member, rpc.path, request, {}));
   }
-  const reads = op.op === 'v2' ? op.method === 'GET' : 'rpc' in op && READ_ONLY.test(op.rpc);
+  const reads = op.op === 'v2' ? op.method === 'GET' : 'rpc' in op && onlyReads(op.rpc);
   if (reads || op.op === 'http') return;
   for (let member = 0; member < run.sides[0].world.members.length; member++) {
     if (member !== target) run.behind.add(member);

@@ -3,6 +3,7 @@
 // race inside etcd, so a comparison waits until it has ended. Each wait is listed here with its reason.
 
 import {valuesNamed} from '../../../base/nested-fields.ts';
+import {canChange} from '../../../base/rpcs.ts';
 import {referencesIn, repetitionsIn} from '../../../cluster/clients/requests/request-contents.ts';
 import {fieldsOf} from '../../../cluster/protocol/generator/bindings.ts';
 import type {SingleOp} from '../../../cluster/protocol/generator/call-sequence.ts';
@@ -26,7 +27,6 @@ function callOf(op: SingleOp): string {
 const requestOf = (op: SingleOp) =>
   'request' in op && callOf(op) === 'Watch/Watch' ? fieldsOf(op.request) : undefined;
 
-const WRITES = /^(KV\/(Put|DeleteRange|Txn)|Lease\/LeaseRevoke|Lock\/.*|Election\/(Campaign|Proclaim|Resign))$/;
 /** A string that is repeated so often matters when responses are split (over 2 MiB). */
 const LARGE_REPETITIONS = 100_000;
 
@@ -59,7 +59,7 @@ export const WAITS: readonly Wait[] = [
   },
   {
     what: 'a write after a watch with fragments that starts in the past and has large values',
-    before: (op) => WRITES.test(callOf(op)),
+    before: (op) => canChange(callOf(op), 'keys'),
     after: 'large past',
     ms: 130,
     reason:
@@ -187,7 +187,7 @@ export function noteDone(run: Run, op: SingleOp): void {
   if (op.op === 'restart') mark(run, 'start');
   if (op.op === 'cancel') mark(run, 'v2 watch cancelled');
   // A restarted leader begins to count the time of automatic compaction.
-  if (WRITES.test(rpc) || op.op === 'restart') mark(run, 'write');
+  if (canChange(rpc, 'keys') || op.op === 'restart') mark(run, 'write');
   if (rpc === 'KV/Compact') mark(run, 'compaction');
   if (rpc === 'Cluster/MemberAdd') mark(run, addedMark(op));
   if (rpc.startsWith('KV/') && 'request' in op && repetitionsIn(op.request) >= LARGE_REPETITIONS)

@@ -5,11 +5,12 @@
 // possible one.
 
 import {partsByHalves, withoutPart} from '../../../base/halves.ts';
+import {onlyReads, serviceOf} from '../../../base/rpcs.ts';
 import {fieldsOf} from '../../../cluster/protocol/generator/bindings.ts';
 import {flatten, type Op, type SingleOp} from '../../../cluster/protocol/generator/call-sequence.ts';
 import type {Plain} from '../../../cluster/protocol/generator/codec.ts';
 import type {DrawnOp} from '../../../cluster/protocol/generator/draw-plan.ts';
-import {READS, serviceOf, touches} from '../../../explain/shrink/likely-requests.ts';
+import {touches} from '../../../explain/shrink/likely-requests.ts';
 import {operationsIn, simplerMessages} from '../../../explain/shrink/simpler-message.ts';
 
 export interface ShrinkBudget {
@@ -83,7 +84,7 @@ async function tryRelated(search: Search): Promise<void> {
   const last = flatten(best.slice(-1).map(({op}) => op)).filter((op) => 'request' in op);
   const services = new Set(['KV', 'Lease', ...last.map(({rpc}) => serviceOf(rpc))]);
   const keys = last.flatMap(({request}) => keysIn(request));
-  const isWrite = (op: SingleOp): boolean => op.op !== 'http' && !(op.op === 'call' && READS.test(op.rpc));
+  const isWrite = (op: SingleOp): boolean => op.op !== 'http' && !(op.op === 'call' && onlyReads(op.rpc));
   const isRelated = (op: SingleOp): boolean => {
     if (!('request' in op) || !isWrite(op) || !services.has(serviceOf(op.rpc))) return false;
     return keysIn(op.request).length === 0 || keys.length === 0 || keys.some((key) => touches(op.request, key));

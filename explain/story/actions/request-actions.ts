@@ -1,5 +1,6 @@
 // explain/story/actions/request-actions.ts: what the clients of a run have sent, and what came back.
 
+import {rpcNameOf} from '../../../base/rpcs.ts';
 import type {TranscribedCall, TranscribedPage, Transcript} from '../../../cluster/control/members/transcript.ts';
 import {type Fields, textOf} from '../../../cluster/protocol/generator/bindings.ts';
 import {sharedCodec} from '../../../cluster/protocol/generator/codec.ts';
@@ -7,7 +8,7 @@ import {AUDIT_SYNC_KEY} from '../../../cluster/setup/steps/audit-settings.ts';
 import {isExit} from '../../../history/findings/same-failure.ts';
 import {isServedPlan} from '../../../library/journal/record.ts';
 import {counted} from '../../../reports/format.ts';
-import {plainRequest, plainResponse, requestTypeOf, responseTypeOf, rpcNameOf, valueAt} from '../../script/messages.ts';
+import {plainRequest, plainResponse, requestTypeOf, responseTypeOf, valueAt} from '../../script/messages.ts';
 import {cut} from '../causality/phrases.ts';
 import {hasCrashedIn} from '../go-stack.ts';
 import type {Seen} from '../seen.ts';

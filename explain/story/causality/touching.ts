@@ -2,6 +2,7 @@
 // from the finding knows only how etcd should work, so it can miss the request that a bug needs.
 
 import {isDeepStrictEqual} from 'node:util';
+import {canChange, onlyReads} from '../../../base/rpcs.ts';
 import type {LoggedCall} from '../../../history/call-log.ts';
 import {isDifference} from '../../../history/findings/independent.ts';
 import {isReadOnly, type Operation} from '../../../history/operation.ts';
@@ -17,8 +18,6 @@ import type {Subject} from './subject.ts';
 /** With more, the run is not minimal, and they would bury the story. Its list of actions has them. */
 const TOUCHING_MAX = 20;
 const ROW_LENGTH_MIN = 3;
-const CHANGES_MEMBERS = /^Cluster\/Member(?:Add|Remove|Update|Promote)$|^Maintenance\/(?:MoveLeader|Downgrade)$/;
-const CHANGES_USERS = /^Auth\/(?!.*(?:Get|List|Status)$)/;
 
 const overlaps = (a: KeyRange, b: KeyRange): boolean => isInRange(a, b.key) || isInRange(b, a.key);
 
@@ -49,13 +48,13 @@ function isTouchedByCall(subject: Subject, roles: readonly unknown[], {method, r
   const {ranges, leases, users, members, topic} = subject;
   const response = outcome.kind === 'ok' ? outcome.response : {};
   if (method === 'KV/Compact') return ranges.length > 0;
-  if (CHANGES_MEMBERS.test(method)) return topic === 'cluster' || namesNothing(subject);
+  if (canChange(method, 'members', 'leader', 'version')) return topic === 'cluster' || namesNothing(subject);
   if (method === 'Maintenance/Defragment') return outcome.kind === 'ok' && members.includes(outcome.member ?? '');
   if (!method.startsWith('Auth/'))
     return [request['id'], request['lease'], response['id']].some((id) => leases.some((lease) => lease === id));
   // Root takes part in every run with users.
   const own: readonly unknown[] = users.filter((user) => user !== 'root' || users.length === 1);
-  if (!isAboutUser(subject) || !CHANGES_USERS.test(method)) return false;
+  if (!isAboutUser(subject) || onlyReads(method)) return false;
   if (/Auth(?:En|Dis)able$/.test(method)) return true;
   return method.startsWith('Auth/Role')
     ? roles.includes(request['role'] ?? request['name'])

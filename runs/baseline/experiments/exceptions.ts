@@ -1,6 +1,7 @@
 // runs/baseline/experiments/exceptions.ts: the results that need not be those of any order of two actions, because etcd does not promise
 // it. They matter only without a baseline, and the checks still judge them.
 import {valuesNamed} from '../../../base/nested-fields.ts';
+import {canChange} from '../../../base/rpcs.ts';
 import type {PlannedCall} from '../../../cluster/clients/requests/request-schema.ts';
 import type {Move} from '../../../cluster/probes/experiments/experiment-schema.ts';
 import type {Outcome} from '../../../cluster/probes/experiments/outcome.ts';
@@ -10,8 +11,6 @@ import {PROBLEM} from './novelty.ts';
 
 /** Locks and elections are recipes of several requests (etcd.io, "API reference: concurrency"). */
 const RECIPE = /^(?:Lock|Election)\//;
-/** raft drops a change of members while another one is pending (raft.go, stepLeader). */
-const OF_MEMBERS = /^Cluster\/Member(?!List)/;
 /** A member answers these from what it has applied so far (etcd.io, "API guarantees", covers only KV requests). */
 const LOCAL =
   /^Lease\/Lease(?:TimeToLive|Leases|KeepAlive)|^Cluster\/MemberList|^Maintenance\/(?:Status|Hash|Snapshot)/;
@@ -28,7 +27,8 @@ function isDivisible({moves, actions}: Draft): boolean {
   const calls = moves.flatMap(callsOf);
   return (
     calls.some((call) => RECIPE.test(rpcOf(call))) ||
-    calls.filter((call) => OF_MEMBERS.test(rpcOf(call))).length > 1 ||
+    // raft drops a change of members while another one is pending (raft.go, stepLeader).
+    calls.filter((call) => canChange(rpcOf(call), 'members')).length > 1 ||
     moves.some((move) => move.do === 'step' || callsOf(move).filter((call) => !isWatch(call)).length > 1) ||
     // Leases expire one after the other, each with an entry of its own.
     actions.some(({subjects}) => subjects.includes('short leases'))

@@ -1,6 +1,7 @@
 // runs/baseline/runs/shared-past.ts: the responses that both builds gave alike before a moment, and the few of them that
 // show how the situation came about.
 import {valuesNamed, withEachField} from '../../../base/nested-fields.ts';
+import {canChange, serviceOf} from '../../../base/rpcs.ts';
 import {withoutDefaults} from '../../../cluster/evidence/specification/compare-responses.ts';
 import type {Received} from '../../../cluster/evidence/specification/run-view.ts';
 import {show} from '../../../history/findings/rules/audit.ts';
@@ -10,7 +11,6 @@ import {resultOf, sharedCount, type Views} from './first-difference.ts';
 const LAST_COUNT = 5;
 const RELATED_COUNT = 4;
 const PENDING_COUNT = 4;
-const WRITES: ReadonlySet<string> = new Set(['KV/Put', 'KV/DeleteRange', 'KV/Txn']);
 /** A request with such an error has had no effect. One that has timed out may have. */
 const REJECTED = /^(?:InvalidArgument|PermissionDenied|Unauthenticated|NotFound|OutOfRange):/;
 const KEY_FIELD = /(?:^|\.)(?:key|keys\[\d+\]|deleted)$/;
@@ -66,7 +66,10 @@ export function sharedPast(
   const all = views[0].received.slice(0, sharedCount(views)).filter(({atUs}) => atUs <= untilUs);
   const keys = difference === undefined ? new Set<string>() : keysOf(difference, views);
   const isRelated = (one: Received): boolean =>
-    WRITES.has(one.method) && keysIn(one.request).some((key) => keys.has(key)) && !REJECTED.test(resultOf(one).outcome);
+    serviceOf(one.method) === 'KV' &&
+    canChange(one.method, 'keys') &&
+    keysIn(one.request).some((key) => keys.has(key)) &&
+    !REJECTED.test(resultOf(one).outcome);
   const entries = [...all.entries()];
   const related = entries.slice(0, -LAST_COUNT).filter(([, one]) => isRelated(one));
   const shared = [...related.slice(-RELATED_COUNT), ...entries.slice(-LAST_COUNT)].map(([at, one]) => ({

@@ -1,6 +1,7 @@
 // runs/baseline/experiments/actions/requests.ts: an action for each RPC of the API's schema, and one for each value of each of its
 // fields. So a new RPC or field needs no entry here. Values are chosen by what a field's name says, and meet the histories.
 
+import {onlyReads} from '../../../../base/rpcs.ts';
 import type {ApiCall} from '../../../../cluster/clients/requests/request-schema.ts';
 import {reference} from '../../../../cluster/protocol/generator/arbitraries.ts';
 import type {Fields} from '../../../../cluster/protocol/generator/bindings.ts';
@@ -147,7 +148,8 @@ const SUBJECTS: readonly (readonly [RegExp, readonly Subject[]])[] = [
   [/^(Lock|Election)/, ['locks']],
 ];
 
-const READS = /Range(Stream)?$|List$|Get$|Status$|Hash(KV)?$|TimeToLive|Leases|\/Leader|^Health|Downgrade/;
+/** They only read, but stay open or take long, so they are not chained like other reads. */
+const LONG_READS = ['Watch/Watch', 'Election/Observe', 'Maintenance/Snapshot'];
 const OF_ALL_KEYS = ['KV/Range', 'Lease/LeaseRevoke'];
 /** Their fields are requests themselves; wide-requests.ts combines those. */
 const COMPOSED = 'KV/Txn';
@@ -274,7 +276,7 @@ export function requestActions(formsOfType: typeof formsOf): Action[] {
       const name = `${noun ?? `a call of ${rpc.name}`}${words}`;
       const isTransfer = rpc.name === 'Maintenance/MoveLeader';
       const move = {...requests(name, callOf(rpc, request)), ...(isTransfer && {member: 'm1'})};
-      const enablesDowngrade = rpc.name === 'Maintenance/Downgrade' && request['action'] === 'ENABLE';
+      const isIdleDowngrade = rpc.name === 'Maintenance/Downgrade' && request['action'] !== 'ENABLE';
       const hasLease = 'lease' in request && rpc.name === 'KV/Put';
       return {
         name,
@@ -283,7 +285,7 @@ export function requestActions(formsOfType: typeof formsOf): Action[] {
         moves: [move],
         rank: fields.length === 0 ? 0 : fields.length === 1 ? 1 : 2,
         fields,
-        isRead: READS.test(rpc.name) && !/Delete/.test(rpc.name) && !enablesDowngrade,
+        isRead: (onlyReads(rpc.name) && !LONG_READS.includes(rpc.name)) || isIdleDowngrade,
         meetsAllKeys:
           rpc.name === 'KV/Compact' ? 'physical' in request : fields.length === 0 && OF_ALL_KEYS.includes(kind),
         needsPeers: isTransfer,
