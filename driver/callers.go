@@ -1,6 +1,6 @@
 // driver/callers.go: the callers of a plan with TLS. They make the attempts of one file at the same time, each on a new
-// connection, and print a line of JSON for each. cluster/clients/tls/ chooses the attempts and judges the results.
-// They use only Go's own HTTP client, also for gRPC, because a client that retries would hide a refusal.
+// connection, and print a line of JSON for each. cluster/clients/tls/ chooses the attempts, and checkers/tls/ judges
+// the results. They use only Go's own HTTP client, also for gRPC, because a client that retries would hide a refusal.
 
 package main
 
@@ -52,8 +52,14 @@ type callerResult struct {
 	Status     int    `json:"status"`
 	GrpcStatus string `json:"grpcStatus"`
 	Error      string `json:"error"`
+	ErrorKind  string `json:"errorKind,omitempty"`
 	Serial     int64  `json:"serial"`
 	Session    []byte `json:"session"`
+}
+
+func (result callerResult) failedWith(err error) callerResult {
+	result.Error, result.ErrorKind = err.Error(), kindOfFailure(err)
+	return result
 }
 
 // keptSession is a cache of one session that outlives the process, so that a later round can resume it.
@@ -154,12 +160,12 @@ func (attempt callerAttempt) request(ctx context.Context) *http.Request {
 func (attempt callerAttempt) run(ctx context.Context, address string, kept *keptSession) (result callerResult) {
 	connection, err := new(net.Dialer).DialContext(ctx, "tcp", address)
 	if err != nil {
-		return callerResult{Error: err.Error()}
+		return result.failedWith(err)
 	}
 	if attempt.TLS != nil {
 		secured := tls.Client(connection, attempt.TLS.config(attempt.Protocol, kept))
 		if err := secured.HandshakeContext(ctx); err != nil {
-			return callerResult{Error: err.Error()}
+			return result.failedWith(err)
 		}
 		if state := secured.ConnectionState(); !state.DidResume {
 			result.Serial = state.PeerCertificates[0].SerialNumber.Int64()
@@ -179,8 +185,7 @@ func (attempt callerAttempt) run(ctx context.Context, address string, kept *kept
 	transport := &http.Transport{DialContext: dial, DialTLSContext: dial, ForceAttemptHTTP2: attempt.Protocol != "http1"}
 	response, err := transport.RoundTrip(attempt.request(ctx))
 	if err != nil {
-		result.Error = err.Error()
-		return result
+		return result.failedWith(err)
 	}
 	body, _ := io.ReadAll(response.Body)
 	result.Status = response.StatusCode
@@ -189,6 +194,9 @@ func (attempt callerAttempt) run(ctx context.Context, address string, kept *kept
 	result.Error = response.Header.Get("Grpc-Message") + response.Trailer.Get("Grpc-Message")
 	if response.StatusCode != http.StatusOK {
 		result.Error = strings.TrimSpace(string(body[:min(len(body), callerErrorBytesMax)]))
+	}
+	if result.Error != "" {
+		result.ErrorKind = kindOfAnswer(result.Error)
 	}
 	return result
 }

@@ -1,6 +1,6 @@
 // For the packages whose requests are not those of their callers: leasing, STM and naming. They get the requests for keys
 // under /PACKAGE/, and have clients whose writes are reported, so that the history has each write as a member got it.
-// cluster/clients/intermediary/package-calls.ts picks the same requests.
+// history/package-calls.ts picks the same requests.
 
 package main
 

@@ -34,7 +34,7 @@ func report(event string, about facts) {
 // errorFacts is nil if there was no error.
 func errorFacts(err error) facts {
 	if known := statusOf(err); known.Code() != codes.OK {
-		return facts{"code": known.Code().String(), "message": known.Message()}
+		return facts{"code": known.Code().String(), "message": known.Message(), "kind": kindOfAnswer(known.Message())}
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 // history/driver-events.ts: what the driver says about the client, one line each (driver/report.go).
 import {z} from 'zod';
 import {toBytes} from '../base/byte-string.ts';
+import type {ErrorKind} from './error-kinds.ts';
 import {attemptSchemaWith, viewSchemaWith} from './package-calls.ts';
 
 const id = z.int();
@@ -17,8 +18,7 @@ export interface ClientError {
   readonly message: string;
   /** Of a write that has got it. */
   readonly effect: 'none' | 'unknown';
-  /** Absent: it is none that the client must treat in a special way. */
-  readonly kind?: 'no-leader' | 'needs-token' | undefined;
+  readonly kind: ErrorKind;
 }
 
 export const driverEventSchemaWith = (error: z.ZodType<ClientError>) =>

@@ -17,10 +17,10 @@ export const isAnswered = ({offer, listener}: Attempt, {status}: Result): boolea
 const isOfMetrics = ({name}: Listener): boolean => name === 'metrics' || name === 'plain metrics';
 
 /** An error of etcd itself, such as a missing login or an alarm, has reached the service. */
-function isServed({request, listener}: Attempt, {status, grpcStatus, error}: Result): boolean {
+function isServed({request, listener}: Attempt, {status, grpcStatus, errorKind}: Result): boolean {
   if (status === 0) return false;
   if (REQUESTS[request].protocol === 'grpc') return grpcStatus !== '';
-  if (isOfGateway(request)) return isOfMetrics(listener) || status !== UNAVAILABLE || error.includes('etcdserver: ');
+  if (isOfGateway(request)) return isOfMetrics(listener) || status !== UNAVAILABLE || errorKind === 'of-etcd';
   return status === OK || (isOfMetrics(listener) && status === UNAVAILABLE);
 }
 
@@ -43,7 +43,7 @@ function judgeLogin(tls: TlsSettings, attempt: Attempt, result: Result): Finding
   const why = whyNoLogin(tls, attempt);
   const facts = factsOf(attempt, result);
   if (why === undefined)
-    return /permission denied|user name is empty/.test(result.error)
+    return result.errorKind === 'permission-denied' || result.errorKind === 'no-user'
       ? [finding('certificate-login-rejected', facts)]
       : [];
   const hasData = attempt.request === 'login' ? result.grpcStatus === '0' : result.status === OK;
@@ -58,7 +58,7 @@ function judgeAdmitted(tls: TlsSettings, attempt: Attempt, result: Result, aroun
     return [finding('api-on-metrics-listener', facts)];
   if (isServed(attempt, result) || (request === 'gateway' && around.hasGatewayPaused)) return [];
   // No fault makes a member send an alert. A rotation can, between the reads of the certificate and of its key.
-  const isRejected = result.status === 0 && result.error.includes('remote error: tls') && around.serials.length === 1;
+  const isRejected = result.errorKind === 'tls-alert' && around.serials.length === 1;
   return around.isCalm || isRejected ? [finding('admitted-caller-not-served', facts)] : [];
 }
 

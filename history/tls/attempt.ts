@@ -1,5 +1,6 @@
 // history/tls/attempt.ts: one request of a caller to a listener of a member, its result, and what was true meanwhile.
 
+import type {ErrorKind} from '../error-kinds.ts';
 import type {Certificate} from './certificate.ts';
 import type {Side} from './settings.ts';
 
@@ -76,8 +77,10 @@ export interface Result {
   readonly status: number;
   /** Empty unless a server of gRPC has answered. */
   readonly grpcStatus: string;
-  /** The error of the connection, or that in the response. */
+  /** The error of the connection, or that in the response. It is only for people. */
   readonly error: string;
+  /** Absent: there was no error. */
+  readonly errorKind?: ErrorKind | undefined;
   /** Of the certificate that the member has presented. 0: there was none, or a session was resumed. */
   readonly serial: number;
 }

@@ -11,10 +11,10 @@ const WATCH = '/etcdserverpb.Watch/Watch';
 const KEEP_ALIVE = '/etcdserverpb.Lease/LeaseKeepAlive';
 const lease = '0000000000000007';
 
-const TIMED_OUT = {code: 'Unavailable', message: 'etcdserver: request timed out'};
-const NO_LEADER = {code: 'Unavailable', message: 'etcdserver: no leader'};
-const OLD_TOKEN = {code: 'InvalidArgument', message: 'etcdserver: revision of auth store is old'};
-const DENIED = {code: 'PermissionDenied', message: 'etcdserver: permission denied'};
+const TIMED_OUT = {code: 'Unavailable', message: 'etcdserver: request timed out', kind: 'of-etcd'};
+const NO_LEADER = {code: 'Unavailable', message: 'etcdserver: no leader', kind: 'no-leader'};
+const OLD_TOKEN = {code: 'InvalidArgument', message: 'etcdserver: revision of auth store is old', kind: 'old-token'};
+const DENIED = {code: 'PermissionDenied', message: 'etcdserver: permission denied', kind: 'permission-denied'};
 
 /**
  * A number lets so many milliseconds pass, and `calm` ends the faults. Without it, they end after the last step.

@@ -1,5 +1,6 @@
 import {describe, expect, it} from 'vitest';
 import {judgeAttempt} from '../../../checkers/tls/judge-attempt.ts';
+import type {ErrorKind} from '../../../history/error-kinds.ts';
 import type {Circumstances, Result} from '../../../history/tls/attempt.ts';
 import {attemptsOf} from './attempts.ts';
 import {Holders} from './holders.ts';
@@ -7,8 +8,15 @@ import {type CallerName, CIPHER_SUITES, type Tls} from './tls-schema.ts';
 
 const MUTUAL: Tls = {clientAuth: 'required', peerAuth: 'required'};
 const ANSWER: Result = {status: 200, grpcStatus: '0', error: '', serial: 1000};
-const failure = (error: string): Result => ({status: 0, grpcStatus: '', error, serial: 0});
-const [TIMEOUT, ALERT] = [failure('context deadline exceeded'), failure('remote error: tls: bad certificate')];
+const failure = (error: string, errorKind: ErrorKind): Result => ({
+  status: 0,
+  grpcStatus: '',
+  error,
+  errorKind,
+  serial: 0,
+});
+const TIMEOUT = failure('context deadline exceeded', 'other');
+const ALERT = failure('remote error: tls: bad certificate', 'tls-alert');
 const NOW_MS = Date.UTC(2020, 0, 1);
 
 interface Given extends Partial<Circumstances> {
@@ -91,11 +99,11 @@ describe('every other caller', () => {
   });
 
   it('is not served by a gateway that cannot reach its member', () => {
-    const unavailable = (error: string): Result => ({...ANSWER, status: 503, error});
+    const unavailable = (errorKind: ErrorKind): Result => ({...ANSWER, status: 503, error: 'unavailable', errorKind});
     const given = {request: 'gateway'};
-    expect(judged('good', unavailable('connection error'), given)).toHaveLength(1);
-    expect(judged('good', unavailable('connection error'), {...given, hasGatewayPaused: true})).toEqual([]);
-    expect(judged('good', unavailable('etcdserver: no leader'), given)).toEqual([]);
+    expect(judged('good', unavailable('other'), given)).toHaveLength(1);
+    expect(judged('good', unavailable('other'), {...given, hasGatewayPaused: true})).toEqual([]);
+    expect(judged('good', unavailable('of-etcd'), given)).toEqual([]);
   });
 });
 
@@ -110,7 +118,12 @@ it('allows only metrics and health on their listener', () => {
 });
 
 describe('a login by certificate', () => {
-  const DENIED = {...ANSWER, grpcStatus: '7', error: 'etcdserver: permission denied'};
+  const DENIED: Result = {
+    ...ANSWER,
+    grpcStatus: '7',
+    error: 'etcdserver: permission denied',
+    errorKind: 'permission-denied',
+  };
   const ACCEPTED = 'certificate-login-accepted: a linearizable read through';
 
   it('works for a user, through gRPC', () => {

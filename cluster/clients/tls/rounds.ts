@@ -4,6 +4,7 @@ import {assert, must} from '../../../base/assert.ts';
 import {toBytes} from '../../../base/byte-string.ts';
 import type {Promised} from '../../../base/env/sync.ts';
 import {isAnswered, judgeAttempt} from '../../../checkers/tls/judge-attempt.ts';
+import {errorKindSchema} from '../../../history/error-kinds.ts';
 import {noteOf} from '../../../history/notes.ts';
 import type {TimelineEvent} from '../../../history/timeline.ts';
 import type {Attempt, Circumstances, Moment, Result} from '../../../history/tls/attempt.ts';
@@ -24,6 +25,7 @@ const lineSchema = z.object({
   status: z.int(),
   grpcStatus: z.string(),
   error: z.string(),
+  errorKind: errorKindSchema.optional(),
   serial: z.int(),
   session: z.string(),
 });
