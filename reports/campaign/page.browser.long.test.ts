@@ -55,6 +55,7 @@ inChromium((browser) => {
     ]);
     expect(await browser.page.locator('.cause').last().locator('rect:not(.none)').count()).toBe(9);
     expect((await texts('.trust > div')).join('\n')).toContain('found after 1 run\n');
+    expect((await texts('.cause')).join('\n')).toContain('Known bug: etcd #14370, fixed in');
   });
 
   test('the header leads to what was not tested, where the largest gap comes first', async () => {

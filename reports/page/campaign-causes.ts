@@ -46,9 +46,10 @@ const note = (text: string): HTMLElement | false => text !== '' && h('p', {class
 
 /** The numbers of etcd's issues, and the user's own link. */
 function withLinks(text: string, {link: own, knownBug}: ReportedCause): (string | Node)[] {
-  return text.split(/(?<= )(https?:\S+|#\d+)/).map((part) => {
+  return text.split(/(?<= )(https?:\S+|(?:etcd )?#\d+)/).map((part) => {
     if (part === own) return h('a', {href: own, rel: 'noreferrer'}, own);
-    return knownBug?.ids.includes(part.slice(1)) === true ? issueLink(part.slice(1)) : part;
+    const id = /^(?:etcd )?#(\d+)$/.exec(part)?.[1];
+    return id !== undefined && knownBug?.ids.includes(id) === true ? issueLink(id) : part;
   });
 }
 
