@@ -1,6 +1,5 @@
 // base/parse-json.ts: the one place that parses users' JSON.
 // Guarantee: the value is not nested deeper than the limit, so recursive code can read it. Other text causes one InputError.
-import {lineEndsIn} from './decode-text.ts';
 import {InputError} from './input-error.ts';
 import {LIMITS, limitText} from './limits.ts';
 import {requireMemoryFor} from './parse-memory.ts';
@@ -29,6 +28,12 @@ function reasonOf(message: string, text: string, firstLine: number): string {
   const offset = given ?? unexpectedTokenIn(text, message);
   const line = offset === undefined ? '' : `line ${firstLine + lineEndsIn(text.slice(0, Number(offset)))}: `;
   return `${line}${printable(reason.replaceAll(/[ \t\n]+/g, ' '))}`;
+}
+
+function lineEndsIn(text: string): number {
+  let count = 0;
+  for (let at = text.indexOf('\n'); at >= 0; at = text.indexOf('\n', at + 1)) count++;
+  return count;
 }
 
 const UNEXPECTED = 'Unexpected token';

@@ -128,7 +128,7 @@ test.each([
   [['check', 'nothing.log'], 'nothing.log: there is no such file or folder'],
   [['check', folder, '--format', 'edn'], '--format edn: takes one of auto, jepsen'],
   [['check', file('empty.log', '')], 'empty.log: line 1: empty file'],
-  [['check', file('binary.log', new Uint8Array([0, 1, 2, 255, 10, 7]))], 'line 1: binary content'],
+  [['check', file('binary.log', new Uint8Array([0, 1, 2, 255, 10, 7]))], 'binary.log: not UTF-8'],
   [['check', file('cut.log', jepsen(['0\t:invoke\t:read\tnil', '0\t:ok\t:re']).slice(0, -1))], 'line 2:'],
   [['check', file('orphan.log', jepsen(['0\t:invoke\t:read\tnil', '1\t:ok\t:read\t3']))], 'line 2:'],
   [['check', file('type.log', jepsen(['0\t:invoke\t:write\tabc']))], 'line 1:'],

@@ -46,7 +46,8 @@ test.each([
   ['latin1', 2, 'UTF-8'],
 ] as const)('a case that is saved as %s', (encoding, exitCode, text) => {
   const file = `${encoding}.case.ts`;
-  writeFileSync(join(cwd, file), caseWith('', "assert.notEqual('café', 'cafè')"), encoding);
+  const mark = encoding === 'utf16le' ? '\ufeff' : '';
+  writeFileSync(join(cwd, file), mark + caseWith('', "assert.notEqual('café', 'cafè')"), encoding);
   const {status, stdout, stderr} = spawnSync(PROGRAM, ['run', file, '--no-explain'], {cwd, encoding: 'utf8'});
   expect(stdout + stderr).toContain(text);
   expect(status).toBe(exitCode);

@@ -36,7 +36,7 @@ test('UTF-16 with CR gives the run of the clean file; Windows-1252 is rejected',
   const clean = await run(file('clean.yaml', text));
   const saved = await run(file('saved.yaml', Buffer.from(`\ufeff${text.replaceAll('\n', '\r')}`, 'utf16le')));
   expect([saved.verdict, saved.digest]).toEqual(['ok', clean.digest]);
-  await expect(loadCases(file('old.yaml', Buffer.from(text, 'latin1')))).rejects.toThrow('line 4: not UTF-8');
+  await expect(loadCases(file('old.yaml', Buffer.from(text, 'latin1')))).rejects.toThrow('old.yaml: not UTF-8');
 });
 
 test.each(['1.10', '007', '0x1F', '1e3', 'True', '7587869470816745477'])('the hint quotes %s as typed', (typed) => {

@@ -2,6 +2,7 @@
 import {createReadStream} from 'node:fs';
 import {pipeline} from 'node:stream';
 import {constants, createGunzip} from 'node:zlib';
+import {getBOMEncoding} from '@exodus/bytes/encoding-lite.js';
 import {reasonOf} from '../../../base/host/file-failure.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {type FileFormat, formatOfHead} from '../../files/file-format.ts';
@@ -66,8 +67,8 @@ async function* decoded(chunks: ReturnType<LogSource['open']>, name: string): As
     );
   }
   // PowerShell saves the output of a command like this.
-  const encoding = {fffe: 'utf-16le', feff: 'utf-16be'}[head.toString('hex', 0, 2)];
-  if (encoding !== undefined) {
+  const encoding = getBOMEncoding(head);
+  if (encoding !== null) {
     const decoder = new TextDecoder(encoding);
     for await (const chunk of all) yield Buffer.from(decoder.decode(chunk, {stream: true}));
   } else if (isText(head)) yield* all;
