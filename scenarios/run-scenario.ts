@@ -40,7 +40,7 @@ export interface RunScenarioOptions {
  */
 export function planOf(
   scenarioName: string,
-  {seed, overrides: given = [], through}: RunScenarioOptions & Pick<DrawChoice, 'through'>,
+  {seed, overrides: given = [], through, redrawn}: RunScenarioOptions & Pick<DrawChoice, 'through' | 'redrawn'>,
 ): Plan {
   const overrides = settingsIn(given);
   const own = planFileIn(given);
@@ -57,7 +57,7 @@ export function planOf(
   const seedOfPlan = hashText(`${scenario.name}:${seed}`);
   const exemptions = !hasNoExemptions(rest);
   const draw = (from: DrawChoice) => {
-    const ofComplete = scenario.isComplete === true ? {engine, exemptions, through} : {};
+    const ofComplete = scenario.isComplete === true ? {engine, exemptions, through, redrawn} : {};
     const drawn = drawPlan(scenario.plansFor({...from, turn: seed, ...ofComplete}), seedOfPlan);
     if (clientOf(engine) !== undefined)
       return applyOverrides(besideProgram(withOwnClients(drawn)), rest, undefined, prepare);

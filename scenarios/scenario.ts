@@ -1,4 +1,5 @@
 // scenarios/scenario.ts: the shape of a scenario: a name, what must not happen, and an arbitrary that draws its plans.
+
 import type * as fc from 'fast-check';
 import {InputError} from '../base/input-error.ts';
 import {similarNames} from '../base/nearest.ts';
@@ -6,6 +7,7 @@ import {EXPERIMENTS} from '../cluster/probes/experiments/experiment-schema.ts';
 import type {Engine} from '../history/engine.ts';
 import type {IntermediaryChoice} from '../history/through.ts';
 import type {Plan} from './plan/plan.ts';
+import type {Redrawn} from './search/recipe.ts';
 
 /** A problem that real etcd servers have, and how operators avoid it. */
 export interface KnownProblem {
@@ -61,6 +63,8 @@ export interface DrawChoice {
   readonly exemptions?: boolean | undefined;
   /** For a scenario that draws intermediaries: this one, if the build has it. */
   readonly through?: IntermediaryChoice | undefined;
+  /** For a scenario of the generator: the parts that are not those of the seed. */
+  readonly redrawn?: Redrawn | undefined;
 }
 
 /** Makes a scenario from its definition. */

@@ -1,13 +1,16 @@
-// tools/rare-functions.ts: `npm run tool -- rare-functions PATH [scenarios|batches]` runs each scenario and shipped case of `all` and each
-// batch of the differential test on a binary, and writes which of them go deep into the functions that few do. Campaigns with a
-// baseline begin with those. It takes minutes.
+// tools/rare-functions.ts: `npm run tool -- rare-functions PATH [seeds|scenarios|batches]` runs seeds of the search, each scenario
+// and shipped case of `all`, and each batch of the differential test on a binary. It writes which of them go deep into the functions
+// that few do. Campaigns with a baseline begin with those. It takes minutes.
+
 import {writeFileSync} from 'node:fs';
 import {must} from '../base/assert.ts';
+import {hashText} from '../base/digest.ts';
 import {groupBy} from '../base/group-by.ts';
 import {InputError} from '../base/input-error.ts';
 import {workOfThread} from '../base/work.ts';
 import {targetsOf} from '../cli/campaign/campaign-targets.ts';
 import {EXIT_OK} from '../cli/exit-code.ts';
+import {KnownBlocks} from '../cluster/engines/binary/etcd-blocks.ts';
 import {withCoverage} from '../cluster/engines/binary/etcd-functions.ts';
 import {findBuilds} from '../cluster/engines/binary/find-builds.ts';
 import {onBuilds, overridesFor} from '../history/engine.ts';
@@ -16,19 +19,22 @@ import {
   RARE_FUNCTIONS_FILE,
   type RareFunctions,
   rareFunctions,
+  type TableName,
 } from '../runs/baseline/change/rare-functions.ts';
 import {nameOfBatch} from '../runs/baseline/differential/nearest-first.ts';
 import {runScripts} from '../runs/baseline/differential/run-scripts.ts';
 import {FIRST_SEED, stageOf} from '../runs/baseline/differential/stage.ts';
 import type {Side} from '../runs/baseline/experiments/task.ts';
 import {runJob} from '../runs/jobs/run-job.ts';
-import {PARTS} from '../runs/spec.ts';
+import {PARTS, SEARCH} from '../runs/spec.ts';
 import {runTool} from './run-tool.ts';
 
 /** A function that more of the runs execute needs no help. */
 const RARE_PART = {scenarios: 0.25, batches: 0.6} as const;
 /** The runs of this scenario differ so much that one says little. */
 const SEEDS: Readonly<Record<string, number>> = {search: 12};
+const SEARCH_SEED_COUNT = 500;
+const SEEDS_PER_FUNCTION = 4;
 const NO_BLOCKS = new Int32Array();
 
 interface Measured {
@@ -40,17 +46,46 @@ interface Measured {
 
 await runTool('rare-functions', async () => {
   const [path, only] = process.argv.slice(2);
-  if (path === undefined || (only !== undefined && !Object.hasOwn(RARE_PART, only)))
-    throw new InputError("give the path of an etcd binary, and for only one table 'scenarios' or 'batches'");
+  if (path === undefined || (only !== undefined && !Object.hasOwn(rareFunctions(), only)))
+    throw new InputError("give the path of an etcd binary, and for only one table 'seeds', 'scenarios' or 'batches'");
   const [release, build] = must(Object.entries(findBuilds([{path, place: path}]))[0], 'a binary has a release');
   const side = {release, build};
   const tables = {...rareFunctions()};
-  if (only !== 'batches') tables.scenarios = await tableOf(release, scenariosOn(side), RARE_PART.scenarios);
-  if (only !== 'scenarios') tables.batches = await tableOf(release, batchesOn(side), RARE_PART.batches);
+  const isWanted = (table: TableName): boolean => only === undefined || only === table;
+  if (isWanted('seeds')) tables.seeds = await seedsOn(side);
+  if (isWanted('scenarios')) tables.scenarios = await tableOf(release, scenariosOn(side), RARE_PART.scenarios);
+  if (isWanted('batches')) tables.batches = await tableOf(release, batchesOn(side), RARE_PART.batches);
   writeFileSync(RARE_FUNCTIONS_FILE, JSON.stringify(tables));
   console.log('now run npm run format');
   return EXIT_OK;
 });
+
+const functionOf = (block: string): string => block.replace(/@\d+$/, '');
+
+/**
+ * For each function, the last seeds that were the first to reach one of its blocks, because those have the rarest ones. Only
+ * runs that pass count, so the table leads to no problem of etcd.
+ */
+async function seedsOn({release, build}: Side): Promise<RareFunctions> {
+  const overrides = overridesFor(onBuilds({[release]: build}));
+  const known = new KnownBlocks();
+  const runs: [string, number][] = [];
+  const places = new Map<string, number[]>();
+  for (let seed = 1; seed <= SEARCH_SEED_COUNT; seed++) {
+    const job = {scenario: SEARCH, seed, overrides, twice: false, wantRecord: false, hasNoPage: true};
+    const result = await runJob({...job, measuresCoverage: true, knownBlocks: known.hashes});
+    const {verdict, differences = [], newBlocks = [], work = 0} = result;
+    console.log(`${SEARCH} ${seed}: ${verdict}, ${newBlocks.length} new blocks`);
+    if (verdict !== 'ok' || differences.length > 0 || newBlocks.length === 0) continue;
+    known.add(newBlocks.map((block) => hashText(block)));
+    for (const name of new Set(newBlocks.map(functionOf)))
+      places.set(name, [runs.length, ...(places.get(name) ?? [])].slice(0, SEEDS_PER_FUNCTION));
+    runs.push([`${seed}`, work]);
+  }
+  // What only the first seed has reached, nearly every run does.
+  const rare = [...places].filter(([, [latest]]) => latest !== 0).sort(([a], [b]) => (a < b ? -1 : 1));
+  return {release, runs, functions: Object.fromEntries(rare)};
+}
 
 async function* scenariosOn({release, build}: Side): AsyncGenerator<Measured> {
   const overrides = overridesFor(onBuilds({[release]: build}));
@@ -88,7 +123,7 @@ async function tableOf(release: string, all: AsyncIterable<Measured>, rarePart: 
     for (const one of blocks) callers.set(one, (callers.get(one) ?? new Set()).add(runs.length));
     runs.push([nameInTable(name), work]);
   }
-  const rare = [...groupBy([...callers], ([block]) => block.replace(/@\d+$/, ''))]
+  const rare = [...groupBy([...callers], ([block]) => functionOf(block))]
     .map(([name, own]) => [name, deepestOf(own.map(([, places]) => places))] as const)
     .filter(([, places]) => places.length <= rarePart * runs.length)
     .sort(([a], [b]) => (a < b ? -1 : 1));

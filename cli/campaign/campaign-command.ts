@@ -17,12 +17,13 @@ import {shellWord} from '../../reports/reproduce.ts';
 import {copyBuild} from '../../runs/baseline/build-copies.ts';
 import {isOpen, namesOf} from '../../runs/causes/entries.ts';
 import {readFound} from '../../runs/causes/found.ts';
+import type {Job} from '../../runs/jobs/job.ts';
 import {type ClaimedFolder, claimCampaignFolder, removeUnfinishedExplanations} from '../../runs/output/claim-folder.ts';
 import {keepDrivers} from '../../runs/output/kept-drivers.ts';
 import {printReport} from '../../runs/output/write-reports.ts';
 import {readAccepted} from '../../runs/results/accepted-failures.ts';
 import {CampaignResults, type ResultsOptions} from '../../runs/results/campaign-results.ts';
-import {jobsWithFolders, jobWithPlan} from '../../runs/schedule/campaign-jobs.ts';
+import {CampaignJobs, jobWithPlan} from '../../runs/schedule/campaign-jobs.ts';
 import {publicView} from '../../runs/secrecy/withhold.ts';
 import type {CampaignSpec, RunKey} from '../../runs/spec.ts';
 import {isPart, lastBuildOf} from '../../runs/spec.ts';
@@ -162,7 +163,8 @@ async function runIn(
   // From the start of the process: loading and checking the input are a part of the command.
   const seconds = (): number => secondsBefore + (performance.now() - startedMs - driversMs) / 1000;
   // Workers do not have the state.
-  const jobOf = jobsWithFolders(spec, {out, local, stored: queue === undefined ? stored : []});
+  const campaignJobs = new CampaignJobs(spec, local, {out, stored: queue === undefined ? stored : []});
+  const jobOf = (run: RunKey): Job => campaignJobs.jobOf(run);
   const reproduce = (run: RunKey, isVaried = false): string => {
     const job = jobOf(run);
     // The command names only the file.
@@ -199,7 +201,19 @@ async function runIn(
     onSignal: log.stopped,
   });
   try {
-    const options = {...claimed, out, results, local, jobOf, threadCount, stopper, seconds, reproduce, log, warn};
+    const options = {
+      ...claimed,
+      out,
+      results,
+      local,
+      campaignJobs,
+      threadCount,
+      stopper,
+      seconds,
+      reproduce,
+      log,
+      warn,
+    };
     const report = await new Coordinator({...options, openQueue: queue?.opener(stopper)}).run();
     if (json) console.log(JSON.stringify(report));
     else print('');

@@ -40,7 +40,7 @@ export interface CoordinatorOptions extends ClaimedFolder {
   readonly results: CampaignResults;
   readonly local: LocalFiles;
   /** See WorkOptions. */
-  readonly jobOf?: WorkOptions['jobOf'];
+  readonly campaignJobs?: WorkOptions['campaignJobs'];
   readonly threadCount: number;
   readonly stopper: Stopper;
   /** Workers make the runs. Absent: this machine does. */
@@ -173,7 +173,7 @@ export class Coordinator {
       'abandon' | 'program'
     >,
   ): Promise<Manifest['ended']> {
-    const {stopper, log, openQueue, local, jobOf, threadCount, seconds} = this.options;
+    const {stopper, log, openQueue, local, campaignJobs, threadCount, seconds} = this.options;
     const {stop, pool} = threads;
     if (this.file.selfCheck === undefined) {
       const result = await selfCheck(threads, this.file.spec.overrides);
@@ -185,7 +185,7 @@ export class Coordinator {
     this.startSeconds = seconds() - this.options.file.seconds;
     this.checkLimits();
     if (openQueue === undefined)
-      await work(folder, {...threads, threadCount, local, jobOf, lentCount: () => this.threads.busyCount});
+      await work(folder, {...threads, threadCount, local, campaignJobs, lentCount: () => this.threads.busyCount});
     // The search for causes has threads of its own.
     await pool.close();
     if (openQueue !== undefined) {
@@ -208,6 +208,7 @@ export class Coordinator {
   private add(line: ResultLine): void {
     this.runSeconds += line.seconds;
     this.runWork += line.work ?? 0;
+    this.options.campaignJobs?.learn(line);
     this.options.results.add(line);
     this.isChanged ||= line.verdict === 'violation' || line.differences !== undefined;
     // Start what is due now, such as its experiment, before the thread of this run takes the next run.

@@ -4,6 +4,7 @@ import type {BlockHashes} from '../../cluster/engines/binary/etcd-blocks.ts';
 import type {PlanOverride} from '../../history/overrides.ts';
 import type {Repeated} from '../../history/run-record.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
+import type {Recipe} from '../../scenarios/search/recipe.ts';
 import type {Change} from '../baseline/change/change.ts';
 import type {ExperimentsTask} from '../baseline/experiments/task.ts';
 import type {BaselineChoice} from '../baseline/runs/same-seed.ts';
@@ -16,6 +17,8 @@ interface BasicJob {
   readonly overrides: readonly PlanOverride[];
   /** Other runs follow, so a binary or a tool that this one lacks must not end them. */
   readonly isOneOfMany?: boolean | undefined;
+  /** Of a campaign's search: how its plan was drawn. Only its line needs that. */
+  readonly recipe?: Recipe | undefined;
 }
 
 /** What a run measures. */

@@ -5,6 +5,7 @@ import {exactSignatureOf, type Identity, identityOf} from '../../history/finding
 import type {VerdictKind} from '../../history/verdict.ts';
 import type {DifferentialPart} from '../../reports/baseline/differential-summary.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
+import type {Recipe} from '../../scenarios/search/recipe.ts';
 import type {CostPart} from '../baseline/cost/part.ts';
 import type {PartSummary} from '../baseline/experiments/part-summary.ts';
 import type {SameSeedResult} from '../baseline/runs/same-seed.ts';
@@ -56,10 +57,13 @@ export interface ResultLine {
   readonly calls?: Readonly<Record<string, number>>;
   /** Of a campaign on binaries: the functions at which a fault has acted. */
   readonly faulted?: readonly string[];
-  /** Only the record has the plan: it is an experiment, or a worker of an earlier release has replaced the plan of the seed. */
+  /** The seed does not tell its plan: it is an experiment, or a variation of a plan that has reached the change. */
   readonly isVaried?: boolean;
-  /** Of a run that has reached new functions. */
+  /** Of a run that was the first to execute a function or a branch: its plan, and the functions that have those branches. */
   readonly plan?: Plan;
+  readonly deepened?: readonly string[];
+  /** Of a run of the search that has a plan here, executes changed code or is varied: how its plan was drawn. */
+  readonly recipe?: Recipe;
   /** Of a run of a campaign: one difference from the model for each signature. */
   readonly differences?: readonly Identity[];
   /** About the requests of the user's program: the first of each rule. */

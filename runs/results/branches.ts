@@ -1,4 +1,5 @@
 // runs/results/branches.ts: which branches of a binary the runs of a night have taken.
+
 import {groupBy} from '../../base/group-by.ts';
 import {InputError} from '../../base/input-error.ts';
 import type {Decision} from '../../cluster/engines/binary/branches/decision.ts';
@@ -6,6 +7,7 @@ import {decisionsOfAll} from '../../cluster/engines/binary/branches/decisions.ts
 import {tablesOf} from '../../cluster/engines/binary/etcd-functions.ts';
 import {type Build, buildsIn} from '../../history/overrides.ts';
 import type {BranchesOfPackage} from '../../reports/campaign/campaign-report.ts';
+import {shortName} from '../../sim/linux/executable/go-table.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import {type SourceName, sourceOf} from '../schedule/policy.ts';
 import {type CampaignSpec, isReview, type RunKey} from '../spec.ts';
@@ -31,6 +33,7 @@ export function sourceOfRun(spec: CampaignSpec, {scenario}: RunKey): SourceName 
 export class NotedDecisions {
   private readonly spec: CampaignSpec;
   private readonly runCounts = new Map<SourceName, Map<number, number>>();
+  private readonly passed = new Set<number>();
 
   constructor(spec: CampaignSpec) {
     this.spec = spec;
@@ -42,6 +45,16 @@ export class NotedDecisions {
     const counts = this.runCounts.get(source) ?? new Map<number, number>();
     this.runCounts.set(source, counts);
     for (const id of line.decisions) counts.set(id, (counts.get(id) ?? 0) + 1);
+  }
+
+  /** The functions in which this passing run is the first to take a branch. */
+  deepenedBy({decisions = [], verdict}: ResultLine): string[] {
+    const ids = new Set(verdict === 'ok' ? decisions.filter((id) => !this.passed.has(id)) : []);
+    if (ids.size === 0) return [];
+    for (const id of ids) this.passed.add(id);
+    return [
+      ...new Set(decisionsIn(this.spec).flatMap(({id, place}) => (ids.has(id) ? shortName(place.function) : []))),
+    ];
   }
 
   /** Those that this run need not note. */

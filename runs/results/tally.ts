@@ -85,7 +85,7 @@ export class Tally {
   readonly met = new MetSoFar();
   /** By situation: how often it was reached, and in how many runs. */
   readonly situations = new Map<string, {readonly count: number; readonly runCount: number}>();
-  /** The Go functions that binaries have executed, and the plans that were the first to reach some. */
+  /** The Go functions that binaries have executed, and the plans that were the first to get further into some. */
   readonly functions = new Set<string>();
   readonly plans: StoredPlan[] = [];
   /** The ids of the branches and calls that have run. */
@@ -209,11 +209,14 @@ export class Tally {
     }
   }
 
-  private addCoverage(scenario: string, {functions: given = [], calls = {}, plan, verdict}: ResultLine): void {
+  private addCoverage(scenario: string, line: ResultLine): void {
+    const {functions: given = [], deepened = [], calls = {}, plan, recipe, verdict} = line;
     for (const name of Object.keys(calls)) this.called.add(name);
     const functions = given.filter((name) => !this.functions.has(name));
     for (const name of functions) this.functions.add(name);
-    if (plan !== undefined && verdict === 'ok' && functions.length > 0) this.plans.push({scenario, plan, functions});
+    const own = [...new Set([...functions, ...deepened])];
+    if (plan !== undefined && verdict === 'ok' && own.length > 0)
+      this.plans.push({scenario, plan, functions: own, ...(recipe && {recipe})});
   }
 
   private addStatistics(row: ScenarioTotals, result: JobResult): void {

@@ -15,14 +15,13 @@ export const avoidsIn = (round: number, avoided: readonly string[]): boolean =>
 export const avoidedCountIn = (plan: Plan, avoided: readonly string[]): number =>
   traitsOf(plan).filter((trait) => avoided.includes(trait)).length;
 
-/** The first of a few draws that has the fewest of these traits. Undefined: that is the first, the seed's own plan. */
-export function planWithout(avoided: readonly string[], draw: (attempt: number) => Plan): Plan | undefined {
-  let best: Plan | undefined;
-  let least = avoidedCountIn(draw(0), avoided);
+/** The number of the first of a few draws that has the fewest of these traits. 0 is the seed's own plan. */
+export function attemptWithout(avoided: readonly string[], draw: (attempt: number) => Plan): number {
+  let best = 0;
+  let least = avoided.length === 0 ? 0 : avoidedCountIn(draw(0), avoided);
   for (let attempt = 1; attempt < DRAWS_MAX && least > 0; attempt++) {
-    const plan = draw(attempt);
-    const count = avoidedCountIn(plan, avoided);
-    if (count < least) [best, least] = [plan, count];
+    const count = avoidedCountIn(draw(attempt), avoided);
+    if (count < least) [best, least] = [attempt, count];
   }
   return best;
 }

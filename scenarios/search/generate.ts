@@ -17,6 +17,7 @@ import type {Plan} from '../plan/plan-schema.ts';
 import {missingRestoreTool} from '../plan/setup-problem.ts';
 import {constrained} from './constraints.ts';
 import {withFlags} from './draw-flags.ts';
+import type {PlanPart, Redrawn} from './recipe.ts';
 import {type Mix, Sampler} from './sample.ts';
 import {call, put} from './space/calls.ts';
 import {allowsUsers} from './space/client-packages.ts';
@@ -52,6 +53,7 @@ export interface Frame extends Pick<Wishes, 'releases' | 'hasOperator'>, Pick<In
   /** The user has given it. Otherwise a run has a fixed number of situations. */
   readonly hasFixedLength: boolean;
   readonly hasFixedSize: boolean;
+  readonly redrawn?: Redrawn | undefined;
 }
 
 /** Of one run, from each table. */
@@ -183,12 +185,13 @@ function write(scene: Sampler, {safetyUs}: Plan, frame: Frame, hasUsers: boolean
 
 /** `base` has the members and the length. */
 export function generatePlan(base: Plan, mix: ListedMix, frame: Frame, random: Random): Plan {
-  const {releases, engine, hasOperator} = frame;
+  const {releases, engine, hasOperator, redrawn} = frame;
+  const streamOf = (part: PlanPart, name: string = part): Random => random.stream(`${name}${redrawn?.[part] ?? ''}`);
   const hasUsers = random.below(100) < USERS_PERCENT && canLogIn(base, frame) && allowsUsers(frame.through?.package);
   const canInject = (kind: Fault['kind']): boolean => obstacleTo({kind}, engine) === undefined;
-  const topics = fewOf(FEW.topics, TOPICS, random.stream('topics'), mix.topics);
+  const topics = fewOf(FEW.topics, TOPICS, streamOf('topics'), mix.topics);
   if (hasUsers) topics.push(random.pick(['permissions', 'permissions', 'users', 'logins']));
-  const situations = drawSituations(base, mix, frame, hasUsers, random.stream('situations'));
+  const situations = drawSituations(base, mix, frame, hasUsers, streamOf('situations'));
   const entries = [...topics.map((name) => TOPICS[name]), ...situations.map((name) => SITUATIONS[name])];
   // One member costs a third of three.
   const needsPeers = hasOperator || situations.some((name) => SITUATIONS[name].needs?.includes('peers'));
@@ -196,7 +199,7 @@ export function generatePlan(base: Plan, mix: ListedMix, frame: Frame, random: R
   const faults = drawFaults(
     mix,
     (kind) => canInject(kind) && (memberCount > 1 || FAULTS[kind].needsPeers !== true),
-    random.stream('faults'),
+    streamOf('faults'),
   );
   const wishes: Wishes = {
     releases: frame.origin === undefined ? releases : [frame.origin, ...releases],
@@ -211,8 +214,8 @@ export function generatePlan(base: Plan, mix: ListedMix, frame: Frame, random: R
   const plan = configured(founded, wishes, engine, random.stream('configuration'));
   const features = {...commonFeatures(releases, memberCount, random.below(2)), largeValues: false};
   const streamsRanges = releases.every((release) => isServed(release, '/etcdserverpb.KV/RangeStream'));
-  const calls = callDrawer(topics, features, {hasUsers, streamsRanges}, random.stream('calls'));
-  const script = new Script(plan, hasOperator ? 'all' : 'faults and requests', random.stream('moves'));
+  const calls = callDrawer(topics, features, {hasUsers, streamsRanges}, streamOf('calls'));
+  const script = new Script(plan, hasOperator ? 'all' : 'faults and requests', streamOf('moves'));
   const readyUs = write(new Sampler(script, {faults, situations, calls}), plan, frame, hasUsers);
   const safetyUs = frame.hasFixedLength ? plan.safetyUs : script.nowUs;
   const written = withScript(
@@ -230,7 +233,7 @@ export function generatePlan(base: Plan, mix: ListedMix, frame: Frame, random: R
     random: random.stream('intermediary'),
     readyUs,
     through: frame.through,
-    drawerOf: (own) => callDrawer(own, features, {hasUsers, streamsRanges}, random.stream('calls of intermediary')),
+    drawerOf: (own) => callDrawer(own, features, {hasUsers, streamsRanges}, streamOf('calls', 'calls of intermediary')),
   };
   const whole = mix.hasIntermediaries === true ? withIntermediary(written, between) : written;
   const flagged = constrained(withFlags(whole, random.below(1_000_000_000), new Set(['cluster.tickMs'])));

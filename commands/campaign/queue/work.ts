@@ -12,15 +12,15 @@ import type {LocalFiles} from '../../../runs/local-files.ts';
 import {identitiesOf, isPlainPass, lineOf} from '../../../runs/output/result-line.ts';
 import type {Queue, RunResult} from '../../../runs/queue.ts';
 import {NotedDecisions} from '../../../runs/results/branches.ts';
-import {aimedJob, measuredJob} from '../../../runs/schedule/campaign-jobs.ts';
+import {CampaignJobs} from '../../../runs/schedule/campaign-jobs.ts';
 import type {RunKey} from '../../../runs/spec.ts';
 import {planOf} from '../../../scenarios/run-scenario.ts';
 import {withoutChangeStalls} from '../../../scenarios/search/change-stalls.ts';
 
 export interface WorkOptions extends BlocksOptions {
   readonly local: LocalFiles;
-  /** Present on the machine that has the state. A run that reaches new functions then has its plan in its line. */
-  readonly jobOf?: ((run: RunKey) => Job) | undefined;
+  /** Present on the machine that has the state. A run that reaches new code then has its plan in its line. */
+  readonly campaignJobs?: CampaignJobs | undefined;
   /** After it is stored. */
   readonly onResult?: (result: RunResult) => void;
 }
@@ -31,14 +31,14 @@ export interface WorkOptions extends BlocksOptions {
  */
 export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, options: WorkOptions): Promise<void> {
   const {spec} = queue;
-  const {local, jobOf = (run: RunKey): Job => aimedJob(spec, run, measuredJob(spec, run, local))} = options;
+  const {local, campaignJobs = new CampaignJobs(spec, local)} = options;
   const stored = new Set<string>();
   const changed = new Set(spec.baseline?.changed);
   const met = new MetSoFar();
   // Lines omit these, so runs need not measure them.
   const knownFunctions = new Set<string>();
   const noted = new NotedDecisions(spec);
-  const resultOf = (run: RunKey, made: JobResult): RunResult => {
+  const resultOf = (run: RunKey, job: Job, made: JobResult): RunResult => {
     // With a secret, the job has another seed than the one by which the campaign knows its run.
     const result = runResultOf(
       {...made, seed: run.seed},
@@ -46,28 +46,43 @@ export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, optio
       {has: (name) => stored.has(name) && !changed.has(name)},
       met,
     );
-    const reachesMore = made.functions?.some((name) => !stored.has(name)) === true;
-    if (!reachesMore || options.jobOf === undefined || isCasePath(run.scenario)) return result;
-    return {...result, line: {...result.line, plan: withoutChangeStalls(planOf(run.scenario, jobOf(run)))}};
+    const hasState = options.campaignJobs !== undefined && !isCasePath(run.scenario);
+    const deepened = hasState ? noted.deepenedBy(result.line) : [];
+    const isKept = hasState && (deepened.length > 0 || made.functions?.some((name) => !stored.has(name)) === true);
+    const isVaried = campaignJobs.isVaried(run);
+    const recipe = isKept || isVaried || result.line.calls !== undefined ? job.recipe : undefined;
+    const line = {
+      ...result.line,
+      ...(isKept && {plan: withoutChangeStalls(planOf(run.scenario, job))}),
+      ...(deepened.length > 0 && {deepened}),
+      ...(isVaried && {isVaried}),
+      ...(recipe && {recipe}),
+    };
+    return {...result, line};
   };
   await runBlocks(async () => {
     const block = await queue.take();
     if (typeof block === 'string') return block;
+    const begun = block.runs.map((run) => ({run, job: campaignJobs.begin(run)}));
     return {
-      jobs: block.runs.map((run) => ({
-        ...jobOf(run),
+      jobs: begun.map(({run, job}) => ({
+        ...job,
         measuresMet: true,
         knownFunctions: [...knownFunctions],
         knownDecisions: noted.knownTo(run),
       })),
       finish: async (made) => {
-        const results = made.map((result, at) => resultOf(must(block.runs[at], 'each job has a run'), result));
+        const results = made.map((result, at) => {
+          const {run, job} = must(begun[at], 'each result has a job');
+          return resultOf(run, job, result);
+        });
         await queue.finish(block, results);
         for (const result of results) {
           const {reached = [], pairs = [], functions = []} = result.line;
           for (const name of [...reached, ...pairs, ...functions]) stored.add(name);
           for (const name of functions) if (!changed.has(name)) knownFunctions.add(name);
           noted.add(result.line);
+          campaignJobs.learn(result.line);
           met.add(result.line.met);
           options.onResult?.(result);
         }

@@ -1,5 +1,6 @@
-// runs/baseline/change/rare-functions.ts: which scenarios, shipped cases and batches of the differential test execute parts of a
-// function that few others do. A short campaign cannot find that out by trying all of them. `npm run tool -- rare-functions` writes the tables.
+// runs/baseline/change/rare-functions.ts: which seeds of the search, scenarios, shipped cases and batches of the differential test
+// execute parts of a function that few others do. A short campaign cannot find that out by trying all of them.
+// `npm run tool -- rare-functions` writes the tables.
 import {readFileSync} from 'node:fs';
 import {basename} from 'node:path';
 import {ROOT} from '../../../base/host/package-root.ts';
@@ -9,16 +10,18 @@ export const RARE_FUNCTIONS_FILE: URL = new URL('scenarios/rare-functions.json',
 export interface RareFunctions {
   /** The release whose binary has made the runs. Later ones mostly keep its names. */
   readonly release: string;
-  /** Each scenario, case or batch, with the work of its run. */
+  /** Each seed, scenario, case or batch, with the work of its run. */
   readonly runs: readonly (readonly [name: string, work: number])[];
   /** For each function, places in `runs`. */
   readonly functions: Readonly<Record<string, readonly number[]>>;
 }
 
-export type TableName = 'scenarios' | 'batches';
+export type TableName = 'scenarios' | 'batches' | 'seeds';
 
 /** For what is in no table, such as a case of the user. */
 const WORK_OF_UNKNOWN = 30_000;
+/** They take about a minute. */
+const SEEDS_MAX = 16;
 
 let tables: Readonly<Record<TableName, RareFunctions>> | undefined;
 
@@ -44,4 +47,26 @@ export function changedIn(table: TableName, name: string, changed: readonly stri
   const {functions} = rareFunctions()[table];
   const place = placeOf(table, name);
   return [...new Set(changed)].filter((one) => Object.hasOwn(functions, one) && functions[one]?.includes(place));
+}
+
+/** The type of a method, or else the package. */
+const ownerOf = (name: string): string => name.replace(/\.[^.]+(?:\.func[\d.]+)?$/, '');
+
+/**
+ * Seeds of the search whose plans have gone furthest into the changed functions, the best of each function first. New code
+ * has none, so it gets those of its neighbours.
+ */
+export function seedsThatReach(changed: readonly string[]): number[] {
+  if (changed.length === 0) return [];
+  const {runs, functions} = rareFunctions().seeds;
+  const own = changed.filter((name) => Object.hasOwn(functions, name));
+  const owners = new Set(changed.filter((name) => !own.includes(name)).map(ownerOf));
+  const neighbours = Object.keys(functions).filter((name) => owners.has(ownerOf(name)));
+  const placesOf = (names: readonly string[]): number[] =>
+    names
+      .flatMap((name) => (functions[name] ?? []).map((place, rank) => ({place, rank})))
+      .sort((a, b) => a.rank - b.rank)
+      .map(({place}) => place);
+  const places = [...new Set([...placesOf(own), ...placesOf(neighbours)])].slice(0, SEEDS_MAX);
+  return places.map((place) => Number(runs[place]?.[0]));
 }
