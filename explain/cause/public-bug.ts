@@ -9,6 +9,7 @@ import {exactSymptomOf, type Identity} from '../../history/findings/same-failure
 import type {Build, PlanOverride} from '../../history/overrides.ts';
 import {shippedPlanFile} from '../../library/file/named-case.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
+import type {Plan} from '../../scenarios/plan/plan.ts';
 import {parseRecordedPlan} from '../../scenarios/plan/plan.ts';
 import {missingIntermediary} from '../../scenarios/plan/setup-problem.ts';
 import {planForBuilds} from '../fix/other-build.ts';
@@ -21,11 +22,16 @@ export const publicBugsWith = ({rule}: Pick<Identity, 'rule'>): string[] =>
 /** By bug and build. A cause is asked about for its entry, its first page and its explanation. */
 const remembered = new Map<string, readonly string[]>();
 
+/** Of a bug that has one for binaries. */
+export function publicPlanOf(id: string): Plan {
+  const path = shippedPlanFile(KNOWN_BUGS.get(id)?.onBinaries?.plan ?? '');
+  return parseRecordedPlan(Object(parseJson(readText(path), path)), path);
+}
+
 /** How the plan of the bug fails on the build. Empty: it passes, or the build lacks its client or proxy. */
 export function symptomsOfPlan(id: string, release: string, build: Build): readonly string[] {
-  const {plan: name = '', rule, seedCount = 1} = KNOWN_BUGS.get(id)?.onBinaries ?? {};
-  const path = shippedPlanFile(name);
-  const shipped = parseRecordedPlan(Object(parseJson(readText(path), path)), path);
+  const {rule, seedCount = 1} = KNOWN_BUGS.get(id)?.onBinaries ?? {};
+  const shipped = publicPlanOf(id);
   const builds = {[release]: build};
   const plan = planForBuilds(shipped, new Map([[shipped.cluster.release, release]]), builds);
   const engine = onBuilds(builds);

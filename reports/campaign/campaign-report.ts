@@ -246,6 +246,8 @@ export interface ReportedLine {
   readonly file: string;
   readonly line: number;
   readonly function: string;
+  /** It stands for a changed branch: it is the first line of a changed body, or of an edit within a branch. */
+  readonly beginsBranch?: true | undefined;
   readonly hasRun: boolean;
 }
 
@@ -398,6 +400,8 @@ export interface CampaignReport extends FailRules {
     | undefined;
   /** Absent without a baseline, or if that is the same file. */
   readonly change?: ChangeSummary | undefined;
+  /** Of a review: the known bugs, as `#18055`, and the open causes that fail on the baseline, and not on the build. */
+  readonly fixes?: readonly string[] | undefined;
   /** Present if the campaign begins with the differential test. Its changes are among those of `change`. */
   readonly differential?: DifferentialSummary | undefined;
   /** Present if the campaign compares the costs of both builds. */

@@ -64,6 +64,21 @@ export const placeOf = ({file, first, last}: MissedRange): string =>
 
 export const missedText = (range: MissedRange): string => `${placeOf(range)} in ${range.function}`;
 
+export interface BranchCounts {
+  readonly count: number;
+  readonly ranCount: number;
+}
+
+/** Undefined: no changed line is tracked. */
+export function changedBranchesIn(changed: ChangedLines | undefined): BranchCounts | undefined {
+  const branches = changed?.lines.filter(({beginsBranch}) => beginsBranch === true) ?? [];
+  if (branches.length === 0) return undefined;
+  return {count: branches.length, ranCount: branches.filter(({hasRun}) => hasRun).length};
+}
+
+export const changedBranchesText = ({count, ranCount}: BranchCounts): string =>
+  `${grouped(ranCount)} of ${counted(count, 'changed branch', 'changed branches')} ran`;
+
 export function changedLineRows({lines, warnings}: ChangedLines): TrustRow[] {
   const missed = missedRanges(lines);
   const ran = `${grouped(lines.filter(({hasRun}) => hasRun).length)} of ${grouped(lines.length)}`;

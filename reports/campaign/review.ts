@@ -8,11 +8,12 @@ import {capitalized, leftOutText} from '../baseline/differential-words.ts';
 import {counted, grouped, listed, someOf} from '../format.ts';
 import type {CampaignReport, ChangedBehaviour, ReportedCause} from './campaign-report.ts';
 import {causeText} from './cause-words.ts';
-import {missedRanges, placeOf} from './coverage-rows.ts';
+import {changedBranchesIn, changedBranchesText, missedRanges, placeOf} from './coverage-rows.ts';
 import {isFailing} from './failing.ts';
 import {logCommand, logLine} from './log-line.ts';
 import {nameText} from './named.ts';
 import {
+  fixesLines,
   hasReachedChange,
   nextStep,
   OUTCOME_WORDS,
@@ -81,8 +82,7 @@ function causeEntry(cause: ReportedCause, report: CampaignReport): string[] {
 function untestedText(report: CampaignReport): string[] {
   const {change, trust} = report;
   const lines = trust.changedLines?.lines ?? [];
-  if (lines.length > 0) return lines.some(({hasRun}) => hasRun) ? [] : ['no changed line ran'];
-  if (change === undefined || hasReachedChange(report)) return [];
+  if (lines.length > 0 || change === undefined || hasReachedChange(report)) return [];
   if (change.isUnlocated === true) return ['no changed function is known, so your change may be untested'];
   return change.executedCount === 0 ? ['no changed function ran'] : [];
 }
@@ -94,18 +94,21 @@ function firstLine(report: CampaignReport, changeCount: number, costs: readonly 
     ...(costs.length === 0 ? [] : [`${counted(costs.length, 'change')} of cost`]),
   ];
   const withFound = found.length === 0 ? '' : `, with ${listed(found)}`;
+  const branches = changedBranchesIn(report.trust.changedLines);
+  const ran = branches === undefined ? [] : [changedBranchesText(branches)];
   const word = OUTCOME_WORDS[outcome];
   if (outcome === 'passed') {
     const isUnfinished = differential !== undefined && leftOutText(differential) !== '';
     const doubts = [...untestedText(report), ...(isUnfinished ? ['the differential test has not ended'] : [])];
-    return `${word}${withFound}${doubts.length === 0 ? '' : `, but ${listed(doubts)}`}`;
+    return [`${word}${withFound}${doubts.length === 0 ? '' : `, but ${listed(doubts)}`}`, ...ran].join('; ');
   }
   if (outcome === 'failed' && !causes.some((cause) => isFailing(cause, report)))
-    return `${word}${withFound}, because of --fail-on`;
+    return [`${word}${withFound}, because of --fail-on`, ...ran].join('; ');
   const why = [
     outcomeText(report),
     ...(reason === undefined ? found : []),
     ...(outcome === 'failed' ? [] : untestedText(report)),
+    ...ran,
     ...nextStep(report),
   ];
   return `${word}  ${why.join('; ')}`;
@@ -191,6 +194,7 @@ export function reviewLines(report: CampaignReport, page?: string): string[] {
   const [changes, costs] = [changeEntries(report), costEntries(report)];
   const head = [
     firstLine(report, changes.length, costs),
+    ...fixesLines(report).map((line) => `  ${line}`),
     ...own.slice(0, CAUSES_MAX).flatMap((cause) => causeEntry(cause, report)),
   ];
   const further = own.slice(CAUSES_MAX).map((cause): Entry => [`  ${statusWord(cause, report)}  ${cause.title}`]);

@@ -8,7 +8,7 @@ import {COST} from '../baseline/cost-summary.ts';
 import {costText, costWarningText} from '../baseline/cost-words.ts';
 import {differentialRows} from '../baseline/differential-words.ts';
 import {endText, experimentRows} from '../baseline/experiment-words.ts';
-import {counted, grouped, someOf} from '../format.ts';
+import {counted, grouped, listed, someOf} from '../format.ts';
 import {nightText, undatedIn} from './age-words.ts';
 import type {CampaignReport, Outcome, ReportedCause, ReportedScenario} from './campaign-report.ts';
 import {branchRow, changedLineRows, changedText, metPairsRow, packageLines, situationRow} from './coverage-rows.ts';
@@ -43,6 +43,12 @@ const withVerdict = ({causes}: CampaignReport, verdict: string): ReportedCause[]
 export const hasReachedChange = ({trust, differential}: CampaignReport): boolean =>
   differential?.hasExecutedChange === true ||
   trust.experiments?.lines.some(({actionCount}) => actionCount > 0) === true;
+
+/** At most one. */
+export function fixesLines({fixes = []}: CampaignReport): string[] {
+  const proof = fixes.length === 1 ? 'it fails on the base, and passes here' : 'they fail on the base, and pass here';
+  return fixes.length === 0 ? [] : [`Fixes ${listed(fixes)}: ${proof}`];
+}
 
 function untestedChange(report: CampaignReport): string[] {
   const {outcome, change, past} = report;
@@ -296,6 +302,7 @@ export function trustRows(report: CampaignReport): TrustRow[] {
       isAlwaysShown: true,
     },
     report.trust.situationCounts && situationRow(report.trust.situationCounts),
+    ...fixesLines(report).map((text): TrustRow => ({label: 'this change', text, tone: 'good', isAlwaysShown: true})),
     ...(report.trust.changedLines === undefined ? [] : changedLineRows(report.trust.changedLines)),
     ...(report.differential === undefined ? [] : differentialRows(report.differential)),
     ...(report.trust.experiments === undefined ? [] : experimentRows(report.trust.experiments)),

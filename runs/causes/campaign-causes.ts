@@ -20,6 +20,7 @@ import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import type {AcceptedFailures} from '../results/accepted-failures.ts';
 import {isWithheld} from '../secrecy/withhold.ts';
 import {type CampaignSpec, isReview, type RunKey} from '../spec.ts';
+import {type FixTask, fixTasks} from '../state/fixed-by-change.ts';
 import type {Replayed, ReplayTask} from '../state/replay.ts';
 import {replayTasks, standingCauses} from '../state/replay-tasks.ts';
 import type {State} from '../state/state.ts';
@@ -93,6 +94,8 @@ export class CampaignCauses {
   private readonly standing: Group[];
   private readonly pages: PagesToShow;
   private readonly toReplay: ReplayTask[];
+  private readonly fixes: Map<string, boolean>;
+  private readonly toTryFixes: FixTask[];
   /** The open causes that this campaign or its shards should replay. */
   private readonly dueReplays: readonly string[];
   private readonly explanations: Explanations;
@@ -129,6 +132,8 @@ export class CampaignCauses {
       decidedBy: (group) => this.comparisons.ofReview.decidedBy(group)?.run,
       sourceOf: (run) => this.sourceOf(run),
     });
+    this.fixes = new Map(saved.flatMap(({fixes = []}) => fixes));
+    this.toTryFixes = fixTasks(options).filter(({name}) => !this.fixes.has(name));
     this.toReplay = replayTasks(options).filter(({name}) => !this.replays.has(name));
     this.dueReplays =
       options.local === undefined
@@ -168,6 +173,7 @@ export class CampaignCauses {
       waiting: filled(this.waiting),
       replays: [...this.replays.values()],
       ...(this.standing.length > 0 && {standing: this.standing}),
+      ...(this.fixes.size > 0 && {fixes: [...this.fixes]}),
       unreplayed: this.dueReplays.filter((name) => !this.replays.has(name)),
       decided: [...this.decided].map(([key, decision]) => [key, ...decision]),
       ...this.pages.found,
@@ -196,7 +202,7 @@ export class CampaignCauses {
    */
   take(secondsLeft: number, turns: Turns & {readonly isEarly?: boolean} = {}): CauseTask | undefined {
     const {explains = true, compares = explains, isEarly = false} = turns;
-    const replay = this.nextReplay(secondsLeft, turns);
+    const replay = this.nextFix(turns) ?? this.nextReplay(secondsLeft, turns);
     const isSorting = [...this.running.keys()].some(
       ({kind}) => !['explain', 'show', 'describe', 'recognise'].includes(kind),
     );
@@ -233,6 +239,8 @@ export class CampaignCauses {
       // A continuation makes the replays that have no answer.
       if (answer?.kind === 'replay') this.finishReplay(task, answer);
       else if (answer?.kind === 'none') this.addReplay({name: task.name, result: 'not-run', why: answer.why});
+    } else if (task.kind === 'fix') {
+      if (answer?.kind === 'fix') this.fixes.set(task.name, answer.isFixed);
     } else if (task.kind === 'show') this.pages.finish(task, answer?.kind === 'show');
     else if (task.kind === 'describe' && answer?.kind === 'describe')
       groupIn(this.causes, task.name).firstPage = answer.firstPage;
@@ -375,6 +383,13 @@ export class CampaignCauses {
       return [{kind: 'attribute', run: source, changes, accepted}, run];
     }
     return undefined;
+  }
+
+  /** Nobody reads what a change fixes while it fails the job. */
+  private nextFix({replaySeconds = Number.POSITIVE_INFINITY}: Turns): FixTask | undefined {
+    return this.toTryFixes.length > 0 && replaySeconds > 0 && this.failingCount === 0
+      ? this.toTryFixes.shift()
+      : undefined;
   }
 
   private nextReplay(secondsLeft: number, {replaySeconds = Number.POSITIVE_INFINITY}: Turns): ReplayTask | undefined {

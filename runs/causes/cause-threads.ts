@@ -30,6 +30,7 @@ const PURPOSES: Readonly<Record<CauseTask['kind'], Purpose>> = {
   date: 'comparisons',
   show: 'comparisons',
   replay: 'replays',
+  fix: 'replays',
   relate: 'explanations',
   explain: 'explanations',
 };

@@ -33,6 +33,7 @@ import {type ShowOptions, showBuilds} from '../comparison/show-builds.ts';
 import {isPartJob, type Job} from '../jobs/job.ts';
 import {runJob} from '../jobs/run-job.ts';
 import {isVulnerability} from '../secrecy/withhold.ts';
+import {type FixTask, isFixedByChange} from '../state/fixed-by-change.ts';
 import type {Replayed, ReplayTask} from '../state/replay.ts';
 import {replayEarlier, smallCaseOf} from '../state/replay.ts';
 import type {Attribution, KnownCauses} from './attribute.ts';
@@ -114,6 +115,7 @@ interface PublicBugTask extends FailedOn {
 
 export type CauseTask =
   | ReplayTask
+  | FixTask
   | PublicBugTask
   | AttributeTask
   | FirstPageTask
@@ -125,6 +127,7 @@ export type CauseTask =
 
 export type CauseAnswer =
   | ({readonly kind: 'replay'} & Replayed)
+  | {readonly kind: 'fix'; readonly isFixed: boolean}
   | ({readonly kind: 'attribute'} & Attribution)
   | {readonly kind: 'describe'; readonly firstPage: FirstPage}
   | {readonly kind: 'recognise'; readonly bug: string | undefined}
@@ -140,7 +143,7 @@ const SEARCHING_PART = 0.65;
 
 /** Such tasks can take minutes, so they share the threads with the runs. */
 export const isLong = (task: CauseTask): boolean =>
-  ['explain', 'replay', 'relate'].includes(task.kind) || ('isQuick' in task && !task.isQuick);
+  ['explain', 'replay', 'fix', 'relate'].includes(task.kind) || ('isQuick' in task && !task.isQuick);
 
 /** See PoolOptions.needsProcess. */
 export const startsRealMembers = (task: CauseTask): boolean => task.kind === 'replay' && task.spec.binaries.length > 0;
@@ -149,6 +152,7 @@ export const startsRealMembers = (task: CauseTask): boolean => task.kind === 're
 export async function doCauseTask(task: CauseTask): Promise<CauseAnswer> {
   try {
     if (task.kind === 'replay') return {kind: 'replay', ...(await replayEarlier(task))};
+    if (task.kind === 'fix') return {kind: 'fix', isFixed: await isFixedByChange(task)};
     if (task.kind === 'recognise') return {kind: 'recognise', bug: publicBugOf(task.finding, task)};
     const record = await recordOf(task.run);
     const secret = task.run.isPublic === true ? vulnerabilityIn(record) : undefined;

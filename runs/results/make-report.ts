@@ -16,6 +16,7 @@ import type {
 import {counted, listed} from '../../reports/format.ts';
 import {untestedClientLine} from '../../reports/untested-client.ts';
 import {untestedUpgradesLine} from '../../reports/untested-upgrades.ts';
+import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {skippedLines} from '../all.ts';
 import {reportedCause} from '../causes/describe.ts';
 import type {Entry} from '../causes/entries.ts';
@@ -77,6 +78,9 @@ export function makeReport(input: ReportInput): CampaignReport {
           ...(baseline.changed.length === 0 && {isUnlocated: true}),
         },
       }),
+    fixes: found.fixes?.flatMap(([name, isFixed]) =>
+      isFixed ? (KNOWN_BUGS.has(name) ? `#${name}` : printedNameOf(name)) : [],
+    ),
     differential:
       scenariosOf(spec).includes(DIFFERENTIAL) && isPart(spec, DIFFERENTIAL) ? tally.differential.summary() : undefined,
     cost,

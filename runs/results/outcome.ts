@@ -6,6 +6,7 @@ import {conclude, type Evidence} from '../../history/conclusion.ts';
 import type {CostSummary} from '../../reports/baseline/cost-summary.ts';
 import {isOpenWarning} from '../../reports/baseline/cost-words.ts';
 import type {CampaignReport, ReportedCause} from '../../reports/campaign/campaign-report.ts';
+import {changedBranchesIn} from '../../reports/campaign/coverage-rows.ts';
 import {isFailing, isUndecided, isViolation} from '../../reports/campaign/failing.ts';
 import {counted} from '../../reports/format.ts';
 import type {Entry} from '../causes/entries.ts';
@@ -13,6 +14,7 @@ import {UNTESTED_CHANGE} from '../causes/names.ts';
 import {isFinished} from '../output/manifest.ts';
 import {type CampaignSpec, hasOnlyCost, isReview, needsEveryScenario, SEARCH, scenariosOf} from '../spec.ts';
 import {evidenceOfClient} from './client-evidence.ts';
+import {changedLinesOf} from './coverage.ts';
 import type {ReportInput} from './report-input.ts';
 
 type Judged = Pick<CampaignReport, 'outcome' | 'reason'>;
@@ -104,7 +106,11 @@ function changeEvidence({file: {spec}, tally, accepted}: ReportInput): Evidence[
   // Without a changed function, every passing run counts as one that has executed the change.
   if (baseline.changed.length > 0 || baseline.isTooDifferent === true || limits.change === 'in-build') {
     const advice = `raise --time, or accept that with the line 'Etcdsim-Accept: ${UNTESTED_CHANGE}'`;
-    return [{count: executedCount + reachedCount, lack: `${lack}, because no run has executed it`, advice}];
+    const {count = 0, ranCount = 0} = changedBranchesIn(changedLinesOf(spec, tally)) ?? {};
+    return [
+      {count: executedCount + reachedCount, lack: `${lack}, because no run has executed it`, advice},
+      {count: Number(2 * ranCount >= count), lack: 'most of your change was not tested', advice},
+    ];
   }
   const advice = 'check that --binary has the change and --baseline lacks it, or use --build';
   return [{count: timingCount + reachedCount, lack: `${lack}, because no function and no run differs`, advice}];

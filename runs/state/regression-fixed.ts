@@ -1,6 +1,7 @@
 // runs/state/regression-fixed.ts: whether tonight's build has fixed a regression. It is the comparison that has shown the
 // regression, the other way round, so it needs no rate and no minimal reproduction.
 // Guarantee: the answer is yes only if the reproduction fails on a kept build, and tonight's build is shown to lack that failure.
+
 import {must} from '../../base/assert.ts';
 import {failedBy, selectionOf} from '../../history/counted-findings.ts';
 import type {Finding} from '../../history/findings/finding.ts';
@@ -8,6 +9,7 @@ import {buildOverride, buildsIn, choiceOf} from '../../history/overrides.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {BuildName} from '../baseline/change/change.ts';
 import {compareFailure} from '../baseline/runs/compare-failure.ts';
+import type {Baseline} from '../baseline/runs/paired-runs.ts';
 import type {EarlierBuild} from '../comparison/find-age.ts';
 import type {JobResult} from '../jobs/job-result.ts';
 import type {CampaignSpec} from '../spec.ts';
@@ -26,7 +28,7 @@ export function buildsSince(without: BuildName, builds: readonly EarlierBuild[])
   return at < 0 ? builds : builds.slice(0, at);
 }
 
-function withBuild(spec: CampaignSpec, {build, release, replaces}: EarlierBuild): CampaignSpec {
+function withBuild(spec: CampaignSpec, {build, release, replaces}: Baseline): CampaignSpec {
   const overrides = spec.overrides.map((one) => {
     const choice = choiceOf(one);
     return choice.kind === 'build' && choice.release === replaces ? buildOverride(release, build) : one;
@@ -35,11 +37,11 @@ function withBuild(spec: CampaignSpec, {build, release, replaces}: EarlierBuild)
   return {...spec, overrides, targets, baseline: undefined, past: undefined};
 }
 
-/** `builds`: from buildsSince(). Throws InputError. */
+/** `builds`: those that may have it, as from buildsSince(). Throws InputError. */
 export async function isFixedTonight(
   {runsIn, isSame}: Reproduction,
   spec: CampaignSpec,
-  builds: readonly EarlierBuild[],
+  builds: readonly Baseline[],
 ): Promise<boolean> {
   for (const broken of builds) {
     const failed = (await runsIn(withBuild(spec, broken))).find(({findings}) => findings.some(isSame));

@@ -123,7 +123,10 @@ const releasesIn = (all: readonly {readonly release?: string | undefined}[]): st
 ];
 
 /** The releases that replace those of a plan, in each of its runs: tonight's of the same minor, or else each of tonight's. */
-function replacements({small, spec}: ReplayTask, initial: string): ReadonlyMap<string, string>[] {
+function replacements(
+  {small, spec}: Pick<ReplayTask, 'small' | 'spec'>,
+  initial: string,
+): ReadonlyMap<string, string>[] {
   const ofScenario = releasesIn(spec.targets.filter(({scenario}) => scenario === small.scenario));
   const [releases = []] = [
     releasesIn(spec.binaries),
@@ -148,7 +151,7 @@ interface Variant {
 }
 
 /** Throws InputError. */
-function variantsOf(task: ReplayTask): Variant[] {
+export function variantsOf(task: Pick<ReplayTask, 'small' | 'spec' | 'local' | 'folder'>): Variant[] {
   const {small, spec, local, folder} = task;
   const {scenario, seed, plan} = small;
   if (small.isReal && spec.binaries.length === 0 && buildsIn(spec.overrides) === undefined)

@@ -96,6 +96,7 @@ export const RAFT_BUGS = {
       'After a snapshot was saved, all older received files are deleted. If the first one was not opened yet, opening it ends the process.',
     sources: '#18055 #20133 #20657; snap/snapshotter.go: ReleaseSnapDBs',
     notShown: 'a second snapshot must arrive in the milliseconds before the first one is opened',
+    onBinaries: {plan: 'two-snapshots-18055', rule: 'member-exited'},
     isOpen: true,
   },
   '10219': {

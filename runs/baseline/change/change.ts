@@ -9,6 +9,8 @@ const LINE = z.object({
   function: z.string(),
   /** Absent if the diff does not show the line. */
   text: z.string().optional(),
+  /** It stands for a changed branch; see changed-branches.ts. */
+  beginsBranch: z.literal(true).optional(),
   /** The line has run if the instruction at one of these has. */
   addresses: z.array(z.number()),
 });

@@ -1,7 +1,9 @@
 // runs/baseline/change/changed-lines.ts: the lines of a diff that have code in a binary, and the addresses of that code.
+import {groupBy} from '../../../base/group-by.ts';
 import {GoLines, type LineCode} from '../../../sim/linux/executable/go-lines.ts';
 import type {GoTable} from '../../../sim/linux/executable/go-table.ts';
 import type {ChangedLine} from './change.ts';
+import {withBranches} from './changed-branches.ts';
 import type {Edit, FileDiff, FileSide} from './source-diff.ts';
 import {misplacedLine, recordedFiles} from './source-files.ts';
 
@@ -66,27 +68,35 @@ export function placeDiff(
   tables: {readonly before: GoTable | undefined; readonly after: GoTable},
   differing: ReadonlySet<string>,
 ): PlacedDiff {
-  const edited = diff.filter(({edits}) => edits.length > 0);
-  const [oldSides, newSides] = [edited.map(({before}) => before), edited.map(({after}) => after)];
+  const files = diff.filter(({edits}) => edits.length > 0);
+  const [oldSides, newSides] = [files.map(({before}) => before), files.map(({after}) => after)];
   const now = locate(newSides, tables.after, differing);
   const old = tables.before && locate(oldSides, tables.before, differing);
-  const lines: ChangedLine[] = [];
+  const edited: ChangedLine[][] = [];
   const functions = new Set<string>();
   const undecoded: string[] = [];
-  for (const {before, after, edits} of edited) {
+  for (const {before, after, edits} of files) {
     const [oldLines, newLines] = [old?.fitting.get(before), now.fitting.get(after)];
     if (after === undefined || newLines === undefined) continue;
-    const numbers = edits.flatMap((edit) => {
+    const seen = new Set<number>();
+    for (const edit of edits) {
       const added = edit.added.filter((line) => newLines.has(line) && !ONLY_BRACKETS.test(after.texts.get(line) ?? ''));
-      return added.length > 0 || oldLines === undefined ? added : (lineNextTo(edit, after, oldLines, newLines) ?? []);
-    });
-    for (const line of [...new Set(numbers)].sort((a, b) => a - b)) {
-      const {name, containers, addresses} = newLines.get(line) as LineCode;
-      for (const one of [name, ...containers]) functions.add(one);
-      if (addresses.length === 0) undecoded.push(`${after.path}:${line}`);
-      else lines.push({file: after.path, line, function: name, text: after.texts.get(line), addresses});
+      const numbers =
+        added.length > 0 || oldLines === undefined ? added : [lineNextTo(edit, after, oldLines, newLines) ?? []].flat();
+      const own: ChangedLine[] = [];
+      for (const line of numbers.filter((one) => !seen.has(one))) {
+        const {name, containers, addresses} = newLines.get(line) as LineCode;
+        seen.add(line);
+        for (const one of [name, ...containers]) functions.add(one);
+        if (addresses.length === 0) undecoded.push(`${after.path}:${line}`);
+        else own.push({file: after.path, line, function: name, text: after.texts.get(line), addresses});
+      }
+      edited.push(own);
     }
   }
+  const lines = [...groupBy(withBranches(edited, tables.after, functions), ({file}) => file).values()].flatMap((own) =>
+    own.sort((a, b) => a.line - b.line),
+  );
   const misfit = (what: string, places: readonly string[], result: string): string[] =>
     places.length === 0
       ? []

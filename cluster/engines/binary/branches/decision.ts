@@ -17,6 +17,8 @@ export interface Decision {
   readonly kind: 'branch' | 'call';
   /** Of the condition, or of the call. */
   readonly place: SourcePlace;
+  /** Of a branch: the first line of its body. */
+  readonly bodyLine?: number;
   /** In all copies of its code. */
   readonly entrances: readonly Entrance[];
 }

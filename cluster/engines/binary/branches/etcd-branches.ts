@@ -109,6 +109,7 @@ export function branchesIn(code: EtcdFunction): Omit<Decision, 'id'>[] {
     return {
       kind: 'branch' as const,
       place: last.statement.place,
+      bodyLine: line,
       entrances: own.flatMap((edge) => entranceOf(code, edge)),
     };
   });

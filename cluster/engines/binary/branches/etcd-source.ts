@@ -104,7 +104,10 @@ export class EtcdFunction {
 }
 
 /** None for another processor than x86-64, or for a Go that does not say what it has inlined. */
-export function* etcdFunctionsOf(table: GoTable): Generator<EtcdFunction> {
+export function* etcdFunctionsOf(
+  table: GoTable,
+  isWanted: (one: GoFunction) => boolean = () => true,
+): Generator<EtcdFunction> {
   if (table.file.processor.code.dataFlow === undefined || !table.knowsInlinedCalls) return;
   const packages = new Map<string, string>();
   const functions = table.functions.filter(({fullName, address}) => {
@@ -116,5 +119,5 @@ export function* etcdFunctionsOf(table: GoTable): Generator<EtcdFunction> {
       packages.set(posix.dirname(file), (module === 'server/v3' ? 'server' : module) + folders);
     return true;
   });
-  for (const one of functions) yield new EtcdFunction(table, one, packages);
+  for (const one of functions.filter(isWanted)) yield new EtcdFunction(table, one, packages);
 }
