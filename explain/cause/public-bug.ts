@@ -15,9 +15,18 @@ import {missingIntermediary} from '../../scenarios/plan/setup-problem.ts';
 import {planForBuilds} from '../fix/other-build.ts';
 import {runExperiment} from '../repeat/experiments.ts';
 
-/** The ids of the bugs whose plans break this rule. */
+/** The ids of the bugs whose plans break this rule. Every binary has the open ones, so of two with one symptom they come last. */
 export const publicBugsWith = ({rule}: Pick<Identity, 'rule'>): string[] =>
-  [...KNOWN_BUGS].flatMap(([id, {onBinaries}]) => (onBinaries?.rule === rule ? [id] : []));
+  [...KNOWN_BUGS]
+    .filter(([, {onBinaries}]) => onBinaries?.rule === rule)
+    .sort(([, a], [, b]) => Number(a.isOpen === true) - Number(b.isOpen === true))
+    .map(([id]) => id);
+
+/** Of the findings of a bug's own plan, is this the one that the bug causes? */
+export function showsPublicBug(id: string, finding: Identity): boolean {
+  const {rule, says = ''} = KNOWN_BUGS.get(id)?.onBinaries ?? {};
+  return finding.rule === rule && exactSymptomOf(finding).includes(says);
+}
 
 /** By bug and build. A cause is asked about for its entry, its first page and its explanation. */
 const remembered = new Map<string, readonly string[]>();
@@ -30,7 +39,7 @@ export function publicPlanOf(id: string): Plan {
 
 /** How the plan of the bug fails on the build. Empty: it passes, or the build lacks its client or proxy. */
 export function symptomsOfPlan(id: string, release: string, build: Build): readonly string[] {
-  const {rule, seedCount = 1} = KNOWN_BUGS.get(id)?.onBinaries ?? {};
+  const {seedCount = 1} = KNOWN_BUGS.get(id)?.onBinaries ?? {};
   const shipped = publicPlanOf(id);
   const builds = {[release]: build};
   const plan = planForBuilds(shipped, new Map([[shipped.cluster.release, release]]), builds);
@@ -38,7 +47,7 @@ export function symptomsOfPlan(id: string, release: string, build: Build): reado
   if (missingIntermediary(plan, engine) !== undefined) return [];
   for (let seed = 1; seed <= seedCount; seed++) {
     const {findings, warnings = []} = runExperiment({plan, engine, seed}).record;
-    const own = [...findings, ...warnings].filter((one) => one.rule === rule);
+    const own = [...findings, ...warnings].filter((one) => showsPublicBug(id, one));
     if (own.length > 0) return own.map(exactSymptomOf);
   }
   return [];

@@ -1,7 +1,7 @@
 // runs/state/fixed-by-change.ts: which known bugs, and which open causes of the state, a change fixes.
 // Guarantee: the answer is yes only if the reproduction executes the change, fails on the base, and is shown not to on the build.
 import {must} from '../../base/assert.ts';
-import {publicPlanOf} from '../../explain/cause/public-bug.ts';
+import {publicPlanOf, showsPublicBug} from '../../explain/cause/public-bug.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {symptomOf} from '../../history/findings/same-failure.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
@@ -56,13 +56,13 @@ interface Reproduction {
 
 function reproductionOf({name, small}: FixTask): Reproduction {
   if (small !== undefined) return {small, seeds: [small.seed], isSame: (one) => symptomOf(one) === small.symptom};
-  const {rule, seedCount = 1} = must(KNOWN_BUGS.get(name)?.onBinaries, 'the bug has a plan');
+  const {seedCount = 1} = must(KNOWN_BUGS.get(name)?.onBinaries, 'the bug has a plan');
   const plan = publicPlanOf(name);
   const own = {scenario: SEARCH, seed: 1, plan, symptom: '', isReal: true, isSmall: true, places: []};
   return {
     small: {...own, releases: [plan.cluster.release]},
     seeds: Array.from({length: seedCount}, (_, at) => at + 1),
-    isSame: (one) => one.rule === rule,
+    isSame: (one) => showsPublicBug(name, one),
   };
 }
 
@@ -77,7 +77,7 @@ export async function isFixedByChange(task: FixTask): Promise<boolean> {
     if (variant === undefined || variant.doubt !== undefined) return [];
     for (const seed of seeds) {
       const run = await runJob({...variant.job, seed, baseline: undefined, measuresCoverage: true, counted});
-      if (run.executesChange !== true) return [];
+      if (Object.keys(run.calls ?? {}).length === 0) return [];
       if (run.findings.some(isSame)) return [run];
     }
     return [];

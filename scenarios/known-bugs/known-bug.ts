@@ -23,9 +23,14 @@ interface Facts {
   readonly isByDesign?: true;
   /**
    * The file in scenarios/cases/, without `.plan.json`, that breaks this rule on a binary with the bug. `seedCount`: it does so
-   * with one of the seeds up to this one.
+   * with one of the seeds up to this one. `says`: a part of its symptom, if a broken build can break the rule in other ways too.
    */
-  readonly onBinaries?: {readonly plan: string; readonly rule: RuleName; readonly seedCount?: number};
+  readonly onBinaries?: {
+    readonly plan: string;
+    readonly rule: RuleName;
+    readonly says?: string;
+    readonly seedCount?: number;
+  };
 }
 
 /**

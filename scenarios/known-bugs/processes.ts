@@ -16,7 +16,7 @@ export const PROCESS_BUGS: KnownBugs = {
       'The service watches through a client inside the server. With many cancellations, that client and the server each wait until the other takes a message.',
     sources: '#20716 #21065; proxy/grpcproxy/adapter/chan_stream.go',
     notShown: lacking('channels between a service and its server'),
-    onBinaries: {plan: 'lock-service-hangs-20716', rule: 'service-hangs', seedCount: 3},
+    onBinaries: {plan: 'lock-service-hangs-20716', rule: 'service-hangs', says: 'Lock', seedCount: 3},
     isOpen: true,
   },
   '21671': {
@@ -28,7 +28,7 @@ export const PROCESS_BUGS: KnownBugs = {
     story: 'The error of the lessor has no entry in the table of gRPC codes.',
     sources: '#21671 #21684; etcdserver/api/v3rpc/util.go: togRPCError',
     notShown: 'It breaks no guarantee, so it is a warning unless a job has --fail-on warning.',
-    onBinaries: {plan: 'unknown-code-of-renewal-21671', rule: 'code-stops-retries'},
+    onBinaries: {plan: 'unknown-code-of-renewal-21671', rule: 'code-stops-retries', says: 'not a primary lessor'},
     isOpen: true,
   },
   '21829': {
@@ -40,7 +40,7 @@ export const PROCESS_BUGS: KnownBugs = {
     story: 'Two headers are parsed by a function that panics if its text is no version.',
     sources: '#21829; etcdserver/api/rafthttp/util.go: serverVersion, minClusterVersion',
     notShown: lacking('parser for these headers'),
-    onBinaries: {plan: 'version-header-panics-21829', rule: 'panic-recovered'},
+    onBinaries: {plan: 'version-header-panics-21829', rule: 'panic-recovered', says: 'Version'},
     isOpen: true,
   },
   '21880': {
@@ -77,7 +77,7 @@ export const PROCESS_BUGS: KnownBugs = {
       'The goroutine that reads the database closes its pipe without the error, and the sender waits for more bytes.',
     sources: '#22125; etcdserver/api/v3rpc/maintenance.go: Snapshot',
     notShown: lacking('errors in reads of the database'),
-    onBinaries: {plan: 'endless-snapshot-22125', rule: 'stream-without-end'},
+    onBinaries: {plan: 'endless-snapshot-22125', rule: 'stream-without-end', says: 'Snapshot'},
     isOpen: true,
   },
 };

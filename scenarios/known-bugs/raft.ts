@@ -96,7 +96,7 @@ export const RAFT_BUGS = {
       'After a snapshot was saved, all older received files are deleted. If the first one was not opened yet, opening it ends the process.',
     sources: '#18055 #20133 #20657; snap/snapshotter.go: ReleaseSnapDBs',
     notShown: 'a second snapshot must arrive in the milliseconds before the first one is opened',
-    onBinaries: {plan: 'two-snapshots-18055', rule: 'member-exited'},
+    onBinaries: {plan: 'two-snapshots-18055', rule: 'member-exited', says: 'failed to find database snapshot file'},
     isOpen: true,
   },
   '10219': {
@@ -124,7 +124,12 @@ export const RAFT_BUGS = {
     sources: '#22314 #22340 #22401; etcdserver/api/snap/db.go: SaveDBFrom',
     notShown:
       'Releases sync a new .snap file in the same folder first, which on the simulated disk, as on ext4, stores the rename too. Builds of main before the fix write no such file, and the search finds it there.',
-    onBinaries: {plan: 'lost-snapshot-file-22314', rule: 'member-exited', seedCount: 4},
+    onBinaries: {
+      plan: 'lost-snapshot-file-22314',
+      rule: 'member-exited',
+      says: 'failed to find database snapshot file',
+      seedCount: 4,
+    },
   },
   '11918': {
     title: 'After a patch upgrade, a member does not start: "walpb: crc mismatch"',

@@ -150,7 +150,7 @@ export const WATCH_BUGS = {
       'Each round serves a copy of 512 slow watches. A compacted watch is removed only from that copy, so a later round finds it again.',
     sources: '#22294 #22295; mvcc/watcher_group.go: choose',
     case: 'compacted-again-22294',
-    onBinaries: {plan: 'compacted-again-22294', rule: 'response-after-end'},
+    onBinaries: {plan: 'compacted-again-22294', rule: 'response-after-end', says: 'compacted'},
     isOpen: true,
   },
   caccf8e5e: {

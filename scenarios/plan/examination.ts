@@ -18,16 +18,17 @@ const DEFAULT_REQUEST_BYTES_MAX = 1.5 * 2 ** 20;
 export const requestBytesMaxOf = ({cluster}: Plan): number =>
   Math.max(DEFAULT_REQUEST_BYTES_MAX, Number({...cluster.flags, ...cluster.binaryFlags}['max-request-bytes']) || 0);
 
-type Parts = Omit<ProcessScene, 'port' | 'rude' | 'goVariables' | 'waits' | 'choices'> & {
+type Parts = Omit<ProcessScene, 'port' | 'rude' | 'goVariables' | 'waits' | 'choices' | 'repeatedActions'> & {
   readonly rude: ProcessScene['rude'] | undefined;
 };
 
 /** Undefined: the plan does not ask for them, or these members cannot have them, which the record then says. */
 export function processChecksOf(plan: Plan, port: ClusterPort, {rude, ...parts}: Parts): ProcessChecks | undefined {
   if (plan.checksProcesses !== true) return undefined;
-  const {goVariables} = plan.cluster;
+  const {cluster, examination: choices, repeatedActions = []} = plan;
+  const {goVariables} = cluster;
   if (port instanceof SimulatedCluster && rude !== undefined)
-    return new ProcessChecks({...parts, port, rude, goVariables, waits: waitsOf(plan), choices: plan.examination});
+    return new ProcessChecks({...parts, port, rude, goVariables, waits: waitsOf(plan), choices, repeatedActions});
   port.recorder.leftOut.add('processes');
   return undefined;
 }
@@ -50,9 +51,11 @@ export function examined(judged: RunRecord, {port, processes}: EndedRun, play: <
   // A run that is made for one finding needs no others.
   if (countingIn(judged.overrides ?? []).only !== undefined && judged.verdict === 'violation') return judged;
   // The recorder goes on writing into its lists.
-  const {plan: _plan, ...evidence} = judged;
-  const record = {...judged, ...structuredClone(evidence)};
-  const {findings, leftOut} = play(processes.examine());
+  const {plan, ...evidence} = judged;
+  const before = structuredClone(evidence);
+  const {findings, leftOut, repeated} = play(processes.examine());
+  // Each later run of this plan, as on the baseline or on a fix, then repeats the same actions.
+  const record = {...judged, ...before, plan: repeated.length === 0 ? plan : {...plan, repeatedActions: repeated}};
   const atEnd = findings.map(({atEvent: _, ...found}) => ({...found, atUs: record.statistics.simulatedUs}));
   return withFindings(withLeftOut(record, leftOut), withoutAccepted(atEnd, record.accept).findings);
 }

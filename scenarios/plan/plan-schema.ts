@@ -138,6 +138,12 @@ export const planSchema = z.strictObject({
   examination: examinationSchema
     .optional()
     .describe('with checksProcesses: which tests follow the history; without it, the seed decides'),
+  repeatedActions: z
+    .array(z.int().min(0))
+    .optional()
+    .describe(
+      'with checksProcesses: the hashes of the groups and faults whose repetition has shown a leak; they are repeated first',
+    ),
   subset: z
     .array(z.string())
     .optional()

@@ -1,5 +1,6 @@
 // cluster/probes/processes/action-log.ts: when each group of requests and each fault of a run has acted, and which goroutines existed
 // then. So a resource that is left at the end leads back to the few actions that can have created it.
+import {hashText} from '../../../base/digest.ts';
 import type {GoFrame, Goroutine} from '../../../base/go-process.ts';
 import type {Inspection} from '../../../sim/inspection.ts';
 import type {Machine} from '../../../sim/machine.ts';
@@ -33,6 +34,10 @@ interface Look {
 /** Actions that follow each other more closely belong together anyway. */
 const LOOK_EVERY_US = 100_000;
 
+/** Without the function of a fault, which can have another name in another build. */
+const textOf = (deed: Deed): string =>
+  JSON.stringify('calls' in deed ? deed.calls : [deed.fault.kind, deed.fault.atUs, deed.fault.durationUs]);
+
 export class ActionLog {
   readonly actions: Action[] = [];
   private readonly looks = new WeakMap<Inspection, Look[]>();
@@ -43,6 +48,18 @@ export class ActionLog {
 
   get groups(): GroupAction[] {
     return this.actions.filter((action) => 'calls' in action);
+  }
+
+  /** The same in each run of the plan, also on another build. Equal deeds are told apart by their order. */
+  get ids(): ReadonlyMap<Action, number> {
+    const counts = new Map<string, number>();
+    return new Map(
+      this.actions.map((action) => {
+        const text = textOf(action);
+        counts.set(text, (counts.get(text) ?? 0) + 1);
+        return [action, hashText(`${counts.get(text)} ${text}`) >>> 0];
+      }),
+    );
   }
 
   /** `serving`: the processes that have completed their start. */

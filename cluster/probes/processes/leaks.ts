@@ -59,12 +59,30 @@ function memoryTrial(site: ProcessSite, group: GroupAction): Trial {
   return {actions: [group], isCutOff, processes, wanted: {gauges: true, memory: true}};
 }
 
-/** `drawn` is for a plan that marks no group, and for a run without a suspicion. */
-function* trialsOf(site: ProcessSite, log: ActionLog, drawn: GroupAction | undefined): Fiber<Trial[]> {
+/** What a suspicion leads to depends on the timing, so another build or seed would otherwise be asked another question. */
+function namedTrial(site: ProcessSite, log: ActionLog, ids: readonly number[]): Trial | undefined {
+  const actions = ids.length === 0 ? [] : [...log.ids].flatMap(([action, id]) => (ids.includes(id) ? [action] : []));
+  return actions.length === 0
+    ? undefined
+    : {actions, processes: examinedIn(site), wanted: {gauges: true, memory: false}};
+}
+
+export interface LeakChoices {
+  /** For a plan that marks no group, and for a run without a suspicion. */
+  readonly drawn: GroupAction | undefined;
+  /** The ids of the actions that the plan wants to have repeated. */
+  readonly repeated: readonly number[];
+}
+
+function* trialsOf(site: ProcessSite, log: ActionLog, {drawn, repeated}: LeakChoices): Fiber<Trial[]> {
   const suspected = yield* suspectedTrial(site, log);
   const marked = log.groups.find(({measuresMemory}) => measuresMemory !== undefined);
   const measured = marked ?? (suspected === undefined ? drawn : undefined);
-  return [measured && memoryTrial(site, measured), suspected].filter((trial) => trial !== undefined);
+  const named = namedTrial(site, log, repeated);
+  const isNamed = suspected?.actions.every((action) => named?.actions.includes(action)) === true;
+  return [measured && memoryTrial(site, measured), named, isNamed ? undefined : suspected].filter(
+    (trial) => trial !== undefined,
+  );
 }
 
 const intervalsOf = ({wanted}: Trial): readonly number[] => (wanted.memory ? INTERVALS_OF_MEMORY : INTERVALS);
@@ -145,19 +163,23 @@ export interface LeaksResult {
   readonly findings: readonly Finding[];
   /** False: a process was left out, its goroutines or its heap cannot be read, or the actions could not be repeated. */
   readonly isComplete: boolean;
+  /** The ids of the actions that have shown the findings, if a suspicion has chosen them. */
+  readonly repeated?: readonly number[];
 }
 
-export function* findLeaks(site: ProcessSite, log: ActionLog, drawn: GroupAction | undefined): Fiber<LeaksResult> {
+export function* findLeaks(site: ProcessSite, log: ActionLog, choices: LeakChoices): Fiber<LeaksResult> {
   yield* leave(site);
   const all = examinedIn(site);
   let isComplete =
     all.length === processesOf(site).length && all.every(({inspection}) => inspection.goroutines() !== undefined);
-  for (const trial of yield* trialsOf(site, log, drawn)) {
+  for (const trial of yield* trialsOf(site, log, choices)) {
     try {
       const result = yield* leaksIn(site, trial);
       isComplete &&= result.isComplete;
       // The next trial would mostly find the same leak again.
-      if (result.findings.length > 0) return {findings: result.findings, isComplete};
+      if (result.findings.length === 0) continue;
+      const repeated = [...log.ids].flatMap(([action, id]) => (trial.actions.includes(action) ? [id] : []));
+      return {findings: result.findings, isComplete, ...(!trial.wanted.memory && {repeated})};
     } catch (error) {
       if (!(error instanceof MissingProgram)) throw error;
       isComplete = false;

@@ -58,11 +58,14 @@ export interface ProcessScene
   readonly timeoutUs: number;
   /** Undefined: the plan leaves them to the seed. */
   readonly choices: Choices | undefined;
+  readonly repeatedActions: readonly number[];
 }
 
 export interface Examination {
   readonly findings: Finding[];
   readonly leftOut: LeftOutName[];
+  /** See LeaksResult. */
+  readonly repeated: number[];
 }
 
 export class ProcessChecks {
@@ -139,7 +142,7 @@ export class ProcessChecks {
   /** After the end of the history, in a cluster that is idle. It must be ended at the exit of a member, or if the processes are too busy. */
   *examine(): Phases<Examination> {
     const {port, members, waits} = this.scene;
-    const result: Examination = {findings: [], leftOut: []};
+    const result: Examination = {findings: [], leftOut: [], repeated: []};
     const earlier = new Set(port.recorder.reported);
     let isDone = false;
     this.log.end(port.nowUs(), this.serving);
@@ -166,7 +169,7 @@ export class ProcessChecks {
     return finding('exited-after-run', {member, error, stack, during, site: crashSiteOf(error, stack)});
   }
 
-  private *examineIn(env: Env, {findings, leftOut}: Examination): Fiber<void> {
+  private *examineIn(env: Env, {findings, leftOut, repeated}: Examination): Fiber<void> {
     const {port, rude, intermediary, timeoutUs, waits} = this.scene;
     const siteWith = (options: Pick<ProcessScene, 'timeoutUs' | 'intermediary'>): ProcessSite => ({
       ...this.scene,
@@ -196,7 +199,8 @@ export class ProcessChecks {
     this.during = 'the repetition of some actions';
     const groups = this.scene.choices === undefined ? this.log.groups : [];
     const drawn = drawMeasuredGroup(groups, processesOf(site).length, random.stream('leaks'));
-    const leaks = yield* findLeaks(site, this.log, drawn);
+    const leaks = yield* findLeaks(site, this.log, {drawn, repeated: this.scene.repeatedActions});
+    repeated.push(...(leaks.repeated ?? []));
     findings.push(...leaks.findings);
     if (!leaks.isComplete) leftOut.push('leaks');
     this.during = 'its shutdown';

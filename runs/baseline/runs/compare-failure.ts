@@ -22,7 +22,7 @@ import type {BaselineComparison} from '../../../reports/campaign/campaign-report
 import {type Plan, parseRecordedPlan} from '../../../scenarios/plan/plan.ts';
 import {validPlan} from '../../../scenarios/plan/valid-plan.ts';
 import {differenceOf, differenceText, partingOf} from './first-difference.ts';
-import {type Pair as RunPair, timeOf, verdictOfPair, viewsOf, wholeRun} from './judge-pair.ts';
+import {type Pair as RunPair, timeOf, verdictOfPair, viewsOf, wasLeftOut, wholeRun} from './judge-pair.ts';
 import {type Baseline, PairedRuns} from './paired-runs.ts';
 import {type Counts, compareSeeds, type Pair} from './significance.ts';
 
@@ -120,6 +120,7 @@ function futuresOf(like: Finding, runs: PairedRuns, fromUs: number): () => Promi
       const {record: before} = wholeRun(await runs.onBaseline({future}));
       const ending = endingIn(like, resultOf(before), []);
       const hasResult = ending === 'passes' ? passesOtherwise(before) : ending.startsWith('fails');
+      if (ending !== 'fails' && wasLeftOut(like, before)) return 'the processes of the baseline could not be examined';
       if (!hasResult) return `runs of the baseline have no result: ${before.findings[0]?.message}`;
       const {record} = wholeRun(await runs.onBuild({future}));
       return {fails: findingLike(like, record) !== undefined, baselineFails: ending === 'fails'};
