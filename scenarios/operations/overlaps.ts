@@ -2,7 +2,8 @@
 // changes of the leader, a snapshot, SIGTERM. The hold makes the overlap certain; seeds vary the members, the place of the hold and the order.
 import {must} from '../../base/assert.ts';
 import {FAILPOINT_NAMES} from '../../server-core/release/failpoints.ts';
-import {RETURN_US, type Script} from '../search/space/script.ts';
+import {RETURN_US} from '../search/space/calm.ts';
+import type {Script} from '../search/space/script.ts';
 import {situationAt} from '../search/space/situations.ts';
 import {STATES} from '../search/space/states.ts';
 import {Visit} from '../search/space/visit.ts';

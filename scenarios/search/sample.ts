@@ -47,7 +47,7 @@ export class Sampler implements Scene {
   constructor(script: Script, swarm: Swarm) {
     this.script = script;
     this.random = script.random;
-    this.electionUs = script.cluster.tickMs * script.cluster.electionTicks * 1_000;
+    this.electionUs = script.electionUs;
     this.targets = swarm.targets ?? ANY_TARGETS;
     this.calls = swarm.calls ?? (() => []);
     this.swarm = swarm;
@@ -110,6 +110,8 @@ export class Sampler implements Scene {
     excluded.add(name);
     if ('draw' in entry) writeEpisode(this, entry.draw(this));
     else explore(this, entry);
+    // Steady clients go on by themselves, so their situations may overlap.
+    if (script.contents !== 'faults' && this.admitted.length === 0) script.settle();
     if (isProcedure && this.admitted.length === 0) script.step({kind: 'wait-healthy'});
     if (entry.comesOnce !== true) excluded.delete(name);
   }

@@ -1,5 +1,6 @@
 // scenarios/search/space/script.ts: writes the faults, requests and steps of a plan in their order, and tracks the members.
 // Without an operator, everything has a time. With one, steps take their own time, so everything else begins with a step.
+
 import type {Random} from '../../../base/random.ts';
 import type {RequestGroup} from '../../../cluster/clients/requests/request-schema.ts';
 import type {Fault} from '../../../cluster/control/faults/fault-schema.ts';
@@ -8,12 +9,11 @@ import {joiningNames, type Step} from '../../../cluster/setup/steps/steps.ts';
 import {runningVoters, votersAfter} from '../../operations/step-problems.ts';
 import {initialNames, type Plan, releasesOf} from '../../plan/plan-schema.ts';
 import {call} from './calls.ts';
+import {lengthOf, RETURN_US, type Surroundings} from './calm.ts';
 import {isFault, LEADER, named, sent, type Timed} from './targets.ts';
 
 /** What a step or a transfer of the leadership takes, roughly. */
 const STEP_US = 40_000;
-/** From the start of a follower until it has its connections, and has caught up. */
-export const RETURN_US = 250_000;
 
 /** `faults` leaves all requests to steady clients, so it works on every release, beside a user's program and in a served cluster. */
 export type Contents = 'faults' | 'faults and requests' | 'all';
@@ -36,6 +36,8 @@ export class Script {
   /** What a new member runs. */
   release: string;
   private isNextStepAwaited = false;
+  /** The moves since the cluster was calm. The length of a fault can be written later. */
+  private readonly underWay: {readonly move: Timed; readonly fromUs: number; readonly around: Surroundings}[] = [];
 
   /** It continues after the steps of the plan. */
   constructor(plan: Pick<Plan, 'cluster' | 'steps'>, contents: Contents, random: Random) {
@@ -49,6 +51,10 @@ export class Script {
 
   get hasOperator(): boolean {
     return this.contents === 'all';
+  }
+
+  get electionUs(): number {
+    return this.cluster.tickMs * this.cluster.electionTicks * 1_000;
   }
 
   /** The voters that run and reach each other. */
@@ -74,6 +80,8 @@ export class Script {
       if (isFault(placed)) this.faults.push(placed);
       else if (this.contents !== 'faults') this.requests.push(placed);
       this.isNextStepAwaited = true;
+      const around = {electionUs: this.electionUs, leader: this.leader, upCount: this.up.length};
+      this.underWay.push({move: placed, fromUs: this.nowUs + move.atUs + (move.when?.afterUs ?? 0), around});
     }
   }
 
@@ -89,6 +97,13 @@ export class Script {
   wait(us: number): void {
     if (this.hasOperator) this.step({kind: 'wait', us: Math.max(1, us)});
     else this.nowUs += us;
+  }
+
+  /** Waits until all moves have ended, and the members serve. */
+  settle(): void {
+    const ends = this.underWay.splice(0).map(({move, fromUs, around}) => fromUs + lengthOf(move, around));
+    const leftUs = Math.max(...ends) - this.nowUs;
+    if (leftUs > 0) this.wait(leftUs);
   }
 
   /** A drawn voter that is up, and if possible none of these. */
