@@ -140,7 +140,9 @@ describe.each(npms)('npm %s', (_major, npm) => {
   test.runIf(binary && older)(
     'GitHub and Prow: a pull request is compared with the build of its parent commit',
     async ({onTestFinished}) => {
-      const ci = newSystem({variables: ON_BINARY, repository: building(binary), base: building(older)});
+      expect(exampleFile('github-binary-pull-request.yml').env.OLDER).toBe('previous');
+      const variables = {...ON_BINARY, OLDER: join(older, 'etcd')};
+      const ci = newSystem({variables, repository: building(binary), base: building(older)});
       onTestFinished(() => ci.remove());
       const job = await ci.github('github-binary-pull-request.yml', 'campaign');
       expect(job).toEqual(ends(0, 'Tested: 1 long run'));

@@ -8,10 +8,16 @@ import {findBuildWithDriver} from '../../cluster/engines/binary/driver/testing/w
 import {buildOverride} from '../../history/overrides.ts';
 import {releasesIn} from '../../library/file/release-range.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
-import {publicBugOf, symptomsOfPlan} from './public-bug.ts';
+import {publicBugOf, showsPublicBug, symptomsOfPlan} from './public-bug.ts';
 
 const builds = {'3.6.18': await findBuildWithDriver('3.6.18'), '3.7.5': await findBuildWithDriver('3.7.5')};
 const WITH_PLAN = [...KNOWN_BUGS].filter(([, bug]) => bug.onBinaries !== undefined);
+
+test('a build that crashes at its start does not have each bug whose plan ends a member', () => {
+  const exit = (error) => ({check: 'panic', rule: 'member-exited', message: '', error});
+  expect(showsPublicBug('18055', exit('runtime error: invalid memory address'))).toBe(false);
+  expect(showsPublicBug('18055', exit('failed to find database snapshot file (snap: none)'))).toBe(true);
+});
 
 describe.skipIf(Object.values(builds).includes(undefined))('on a supported release', () => {
   test.each(WITH_PLAN)('the plan of %s fails if the release has that bug', (id, {releases}) => {
@@ -36,7 +42,7 @@ describe.skipIf(Object.values(builds).includes(undefined))('on a supported relea
     expect(publicBugOf({...hang, detail: 'Election'}, run)).toBeUndefined();
     expect(publicBugOf(hang, {releases: ['3.7.5']})).toBeUndefined();
     const error = "failed to find database snapshot file (snap: snapshot file doesn't exist)";
-    expect(publicBugOf({check: 'panic', rule: 'member-exited', message: '', error}, run)).toBeUndefined();
+    expect(publicBugOf({check: 'panic', rule: 'member-exited', message: '', error}, run)).toBe('18055');
   });
 
   test('a campaign shows the number, and accepts the cause by it', () => {

@@ -36,8 +36,13 @@ test.each([15, 21, 22, 300])('%i changes fit into 25 lines, and none vanishes un
   expect([lines.length, lines.filter((one) => one.startsWith('  Change')).length + more]).toEqual([25, count]);
 });
 
-test('the first line says that no changed line ran', () => {
-  expect(reviewLines(reportOf({lines: [line(65, false)]}))[0]).toBe('PASSED, but no changed line ran');
+test('the first line counts the changed branches, and the second names what the change fixes', () => {
+  const branch = (number, hasRun) => ({...line(number, hasRun), beginsBranch: true});
+  const report = reportOf({lines: [branch(64, true), line(65, true), branch(66, false)]});
+  expect(reviewLines({...report, fixes: ['#18055']}).slice(0, 2)).toEqual([
+    'PASSED; 1 of 2 changed branches ran',
+    '  Fixes #18055: it fails on the base, and passes here',
+  ]);
 });
 
 test('a job with too little time says what it has left out', () => {

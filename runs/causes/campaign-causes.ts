@@ -20,7 +20,6 @@ import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import type {AcceptedFailures} from '../results/accepted-failures.ts';
 import {isWithheld} from '../secrecy/withhold.ts';
 import {type CampaignSpec, isReview, type RunKey} from '../spec.ts';
-import {type FixTask, fixTasks} from '../state/fixed-by-change.ts';
 import type {Replayed, ReplayTask} from '../state/replay.ts';
 import {replayTasks, standingCauses} from '../state/replay-tasks.ts';
 import type {State} from '../state/state.ts';
@@ -31,6 +30,7 @@ import {blamedFinding, countedAs, namedFor, nameOfRun, nameWithoutIntermediary, 
 import {isOpen} from './entries.ts';
 import {canContinue, type Explained, Explanations} from './explanations.ts';
 import {FirstLooks} from './first-looks.ts';
+import {Fixes} from './fixes.ts';
 import type {Found, Group, KeptRun, Replay} from './found.ts';
 import {fromShards} from './from-shards.ts';
 import {
@@ -94,8 +94,7 @@ export class CampaignCauses {
   private readonly standing: Group[];
   private readonly pages: PagesToShow;
   private readonly toReplay: ReplayTask[];
-  private readonly fixes: Map<string, boolean>;
-  private readonly toTryFixes: FixTask[];
+  private readonly fixes: Fixes;
   /** The open causes that this campaign or its shards should replay. */
   private readonly dueReplays: readonly string[];
   private readonly explanations: Explanations;
@@ -132,8 +131,7 @@ export class CampaignCauses {
       decidedBy: (group) => this.comparisons.ofReview.decidedBy(group)?.run,
       sourceOf: (run) => this.sourceOf(run),
     });
-    this.fixes = new Map(saved.flatMap(({fixes = []}) => fixes));
-    this.toTryFixes = fixTasks(options).filter(({name}) => !this.fixes.has(name));
+    this.fixes = new Fixes(options, saved);
     this.toReplay = replayTasks(options).filter(({name}) => !this.replays.has(name));
     this.dueReplays =
       options.local === undefined
@@ -173,7 +171,7 @@ export class CampaignCauses {
       waiting: filled(this.waiting),
       replays: [...this.replays.values()],
       ...(this.standing.length > 0 && {standing: this.standing}),
-      ...(this.fixes.size > 0 && {fixes: [...this.fixes]}),
+      ...this.fixes.found,
       unreplayed: this.dueReplays.filter((name) => !this.replays.has(name)),
       decided: [...this.decided].map(([key, decision]) => [key, ...decision]),
       ...this.pages.found,
@@ -202,7 +200,7 @@ export class CampaignCauses {
    */
   take(secondsLeft: number, turns: Turns & {readonly isEarly?: boolean} = {}): CauseTask | undefined {
     const {explains = true, compares = explains, isEarly = false} = turns;
-    const replay = this.nextFix(turns) ?? this.nextReplay(secondsLeft, turns);
+    const replay = this.fixes.next(turns) ?? this.nextReplay(secondsLeft, turns);
     const isSorting = [...this.running.keys()].some(
       ({kind}) => !['explain', 'show', 'describe', 'recognise'].includes(kind),
     );
@@ -239,9 +237,8 @@ export class CampaignCauses {
       // A continuation makes the replays that have no answer.
       if (answer?.kind === 'replay') this.finishReplay(task, answer);
       else if (answer?.kind === 'none') this.addReplay({name: task.name, result: 'not-run', why: answer.why});
-    } else if (task.kind === 'fix') {
-      if (answer?.kind === 'fix') this.fixes.set(task.name, answer.isFixed);
-    } else if (task.kind === 'show') this.pages.finish(task, answer?.kind === 'show');
+    } else if (task.kind === 'fix' && answer?.kind === 'fix') this.fixes.finish(task, answer.isFixed);
+    else if (task.kind === 'show') this.pages.finish(task, answer?.kind === 'show');
     else if (task.kind === 'describe' && answer?.kind === 'describe')
       groupIn(this.causes, task.name).firstPage = answer.firstPage;
     else if (task.kind === 'recognise' && answer?.kind === 'recognise')
@@ -383,13 +380,6 @@ export class CampaignCauses {
       return [{kind: 'attribute', run: source, changes, accepted}, run];
     }
     return undefined;
-  }
-
-  /** Nobody reads what a change fixes while it fails the job. */
-  private nextFix({replaySeconds = Number.POSITIVE_INFINITY}: Turns): FixTask | undefined {
-    return this.toTryFixes.length > 0 && replaySeconds > 0 && this.failingCount === 0
-      ? this.toTryFixes.shift()
-      : undefined;
   }
 
   private nextReplay(secondsLeft: number, {replaySeconds = Number.POSITIVE_INFINITY}: Turns): ReplayTask | undefined {

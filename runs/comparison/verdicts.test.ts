@@ -38,6 +38,7 @@ function campaign({fails = [], differences = [], answerTo = () => undefined, fai
   for (const line of [...fakeLines(spec, (seed) => fails[seed - 1])].map((one) => ({
     ...one,
     executesChange: given.executesChange ?? true,
+    calls: given.calls,
   })))
     results.add(line.verdict === 'ok' && differences.length > 0 ? {...line, differences, reproduce: 'run'} : line);
   const {causes} = results;
@@ -162,4 +163,21 @@ test.each([
 ])('a pull request whose change is executed: %s, with %j accepted', (executesChange, accept, expected) => {
   const spec = {limits: {stopAfter: 1, change: 'in-build'}};
   expect(campaign({spec, accept, executesChange}).line).toMatch(expected);
+});
+
+test.each([
+  [2, [], /^PASSED/],
+  [3, [], /^UNDECIDED {2}most of your change was not tested; raise --time, or accept/],
+  [3, ['untested-change'], /^PASSED/],
+])('a pull request of whose %i branches one has run, with %j accepted', (length, accept, expected) => {
+  const lines = Array.from({length}, (_, line) => ({
+    file: 'a.go',
+    line,
+    function: 'f',
+    addresses: [],
+    beginsBranch: true,
+  }));
+  const baseline = {...BASELINE, diff: {sha256: '', lines, warnings: []}};
+  const spec = {baseline, limits: {stopAfter: 1, change: 'in-build'}};
+  expect(campaign({spec, accept, calls: {'a.go:0': 1}}).line).toMatch(expected);
 });

@@ -6,9 +6,10 @@ import {apiCallsOf} from '../../cluster/clients/requests/request-schema.ts';
 import {buildOverride} from '../../history/overrides.ts';
 import {releasesOf} from '../../scenarios/plan/plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
+import {seedsThatReach} from '../baseline/change/rare-functions.ts';
 import {readStoredPlans, storePlans} from '../state/stored-plans.ts';
 import {fakeSpec} from '../testing/fake-shards.ts';
-import {jobsWithFolders, measuredJob} from './campaign-jobs.ts';
+import {CampaignJobs, measuredJob} from './campaign-jobs.ts';
 
 test.each([
   ['3.7.5', ['3.6.18 3.7.5', '3.7.5']],
@@ -31,8 +32,8 @@ test('kept plans take turns with new ones, and the one that reaches the change i
   storePlans(folder, [kept(101, 'main.main'), kept(102, 'wal.changed')]);
   storePlans(folder, [kept(103, 'main.main')]);
   const spec = fakeSpec({overrides, seeds: {first: 1}, baseline: {changed: ['wal.changed']}});
-  const jobOf = jobsWithFolders(spec, {out: 'out', local: {}, stored: readStoredPlans(folder)});
-  const plans = [1, 2, 3, 4, 5, 6].map((seed) => planOf('healthy', jobOf({scenario: 'healthy', seed})));
+  const jobs = new CampaignJobs(spec, {}, {out: 'out', stored: readStoredPlans(folder)});
+  const plans = [1, 2, 3, 4, 5, 6].map((seed) => planOf('healthy', jobs.jobOf({scenario: 'healthy', seed})));
   expect(plans).toEqual([1, 102, 3, 103, 5, 6].map(drawn));
 });
 
@@ -45,11 +46,53 @@ test('most runs of the search go through a changed package of the client, and ha
     seeds: {first: 1},
     baseline: {changed: ['leasing.changed'], intermediaries, sparesMembers: true},
   });
-  const jobOf = jobsWithFolders(spec, {out: 'out', local: {}, stored: []});
-  const plans = [1, 2, 3, 4, 5, 6, 7].map((seed) => planOf('search', jobOf({scenario: 'search', seed})));
+  const jobs = new CampaignJobs(spec, {});
+  const plans = [1, 2, 3, 4, 5, 6, 7].map((seed) => planOf('search', jobs.jobOf({scenario: 'search', seed})));
   // That package has no users, and a random request can enable authentication.
   const withoutUsers = plans.filter(({requests}) => apiCallsOf(requests).every(({rpc}) => rpc !== 'Auth/AuthEnable'));
   expect(new Set(withoutUsers.map(({through}) => through.flags.package))).toEqual(new Set(['leasing']));
   const stalls = plans.flatMap(({faults}) => faults.filter(({at}) => at === 'lines'));
   expect(stalls).toMatchObject(Array(3).fill({lines: ['kv.go:7'], target: {who: 'replica'}}));
+});
+
+const ON_BINARY = [buildOverride('3.7.5', {file: 'etcd', sha256: '0', version: '3.7.5'})];
+const searchOf = (seed) => ({scenario: 'search', seed});
+const reviewOf = (changed, limits = {}) =>
+  fakeSpec({overrides: ON_BINARY, seeds: {first: 1001}, limits, baseline: {changed, replaces: '3.7.5'}});
+
+test.each(['mvcc.(*store).compact', 'mvcc.(*store).newMethod'])('a change of %s begins with shipped seeds', (name) => {
+  const [first, second] = seedsThatReach([name]);
+  const jobs = new CampaignJobs(reviewOf([name]), {});
+  const plans = [1001, 1002, 1003].map((seed) => planOf('search', jobs.begin(searchOf(seed))));
+  expect(plans).toEqual([first, 1002, second].map((seed) => planOf('search', {seed, overrides: ON_BINARY})));
+});
+
+/** Only the fifth run executes the change. Returns the lines of 24 runs. */
+function linesOf(jobs) {
+  return Array.from({length: 24}, (_, at) => {
+    const run = searchOf(1001 + at);
+    const {recipe} = jobs.begin(run);
+    const calls = recipe.seed === 1005 ? {'a.go:7': 1} : {};
+    const line = {run: `search/${run.seed}`, verdict: 'ok', recipe, calls, isVaried: jobs.isVaried(run)};
+    jobs.learn(line);
+    return line;
+  });
+}
+
+test('most later runs vary the plan that has reached the change, and a continued campaign knows their plans', () => {
+  const spec = reviewOf(['other.changed'], {timeMs: 60_000});
+  const jobs = new CampaignJobs(spec, {});
+  const lines = linesOf(jobs);
+  const varied = lines.filter(({isVaried}) => isVaried);
+  expect(varied).toHaveLength(15);
+  const plansIn = (own) => varied.map(({run}) => planOf('search', own.jobOf(searchOf(Number(run.slice(7))))));
+  expect(new Set(plansIn(jobs).map(({requests}) => JSON.stringify(requests))).size).toBeGreaterThan(10);
+  expect(new Set(plansIn(jobs).map(({traffic}) => traffic.keyCount)).size).toBe(1);
+  const continued = new CampaignJobs(spec, {});
+  for (const line of lines) continued.learn(line);
+  expect(plansIn(continued)).toEqual(plansIn(jobs));
+});
+
+test('without a time limit, no plan depends on the results of other runs', () => {
+  expect(linesOf(new CampaignJobs(reviewOf(['other.changed']), {})).filter(({isVaried}) => isVaried)).toEqual([]);
 });

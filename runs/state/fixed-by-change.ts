@@ -1,9 +1,11 @@
 // runs/state/fixed-by-change.ts: which known bugs, and which open causes of the state, a change fixes.
 // Guarantee: the answer is yes only if the reproduction executes the change, fails on the base, and is shown not to on the build.
+
 import {must} from '../../base/assert.ts';
 import {publicPlanOf, showsPublicBug} from '../../explain/cause/public-bug.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {symptomOf} from '../../history/findings/same-failure.ts';
+import {buildsIn} from '../../history/overrides.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {isOpen} from '../causes/entries.ts';
 import type {SmallCase} from '../causes/found.ts';
@@ -35,7 +37,8 @@ interface Review {
 /** Shards divide them. */
 export function fixTasks({spec, state, local}: Review): FixTask[] {
   const changed = spec.baseline?.changed ?? [];
-  if (!isReview(spec) || hasOnlyCost(spec) || changed.length === 0 || local?.baseline === undefined) return [];
+  const hasBuilds = buildsIn(spec.overrides) !== undefined && local?.baseline !== undefined;
+  if (!isReview(spec) || hasOnlyCost(spec) || changed.length === 0 || !hasBuilds) return [];
   const nights = nightsBefore(state, spec.id);
   const bugs = [...KNOWN_BUGS].flatMap(([name, {onBinaries}]) => (onBinaries === undefined ? [] : {name}));
   const causes = state.causes.flatMap(({name, small, publicBug, executed}) => {

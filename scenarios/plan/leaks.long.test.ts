@@ -64,6 +64,18 @@ describe.runIf(go && clean)('a server with defects', () => {
     ]);
   });
 
+  test('the record of a leak names its actions, and a run of its plan repeats those without a suspicion', () => {
+    const {plan} = withDefects('goroutine,gauge');
+    expect(plan.repeatedActions).toHaveLength(1);
+    // Nothing leads from a gauge to a request of HTTP.
+    const engine = onBuilds(findBuilds([{path: folder, place: folder}]));
+    const cluster = {...plan.cluster, binaryFlags: {DEFECTS: 'gauge'}};
+    const failuresWith = (repeatedActions) =>
+      failuresOf(runStored({...plan, cluster, repeatedActions}, {seed: 1, engine}));
+    expect(failuresWith([])).toEqual([]);
+    expect(failuresWith(plan.repeatedActions)).toEqual(['gauge-leaks: etcd_defects_pending']);
+  });
+
   test('recovers from a panic', () => {
     const {findings} = withDefects('panic');
     expect(findings).toMatchObject([

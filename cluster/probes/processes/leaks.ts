@@ -79,8 +79,10 @@ function* trialsOf(site: ProcessSite, log: ActionLog, {drawn, repeated}: LeakCho
   const marked = log.groups.find(({measuresMemory}) => measuresMemory !== undefined);
   const measured = marked ?? (suspected === undefined ? drawn : undefined);
   const named = namedTrial(site, log, repeated);
-  const isNamed = suspected?.actions.every((action) => named?.actions.includes(action)) === true;
-  return [measured && memoryTrial(site, measured), named, isNamed ? undefined : suspected].filter(
+  const isSuspected =
+    named?.actions.length === suspected?.actions.length &&
+    named?.actions.every((one) => suspected?.actions.includes(one)) === true;
+  return [measured && memoryTrial(site, measured), isSuspected ? undefined : named, suspected].filter(
     (trial) => trial !== undefined,
   );
 }

@@ -18,6 +18,8 @@ env:
   # Your shell command that builds etcd, and the program that it makes.
   BUILD: ""
   BUILT: bin/etcd
+  # The release for upgrades and downgrades. `previous` downloads the minor before your build; a number or a path works too.
+  OLDER: previous
   SCENARIOS: all
   TIME: 10m
 
@@ -45,7 +47,7 @@ jobs:
       # The checkout belongs to another user than that of the container.
       - run: git config --global --add safe.directory "$PWD"
       - run: npm install --no-save --no-audit --no-fund --allow-git=root --allow-remote=root "$ETCDSIM_PACKAGE"
-      # The plans that the nights have kept. The state is not saved, so a pull request cannot change it.
+      # The plans and the open causes that the nights have kept. The state is not saved, so a pull request cannot change it.
       - uses: actions/cache/restore@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
         with:
           path: .etcdsim
@@ -55,7 +57,7 @@ jobs:
       - run: |
           if [ "$VARIANT" = race ]; then export CGO_ENABLED=1 GOFLAGS=-race; fi
           # shellcheck disable=SC2086
-          npx --no-install etcdsim pull-request $SCENARIOS --build "$BUILD" --built "$BUILT" --time "$TIME" --out report
+          npx --no-install etcdsim pull-request $SCENARIOS --build "$BUILD" --built "$BUILT" --binary "$OLDER" --time "$TIME" --out report
       # If a run has failed, the report contains both builds, because a replay needs the very same binary.
       - uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
         if: always()

@@ -17,7 +17,7 @@ presubmits:
               - -ec
               - |
                 npm install --no-save --no-audit --no-fund --allow-git=root --allow-remote=root "$ETCDSIM_PACKAGE"
-                exec node_modules/.bin/etcdsim pull-request $SCENARIOS --build "$BUILD" --built "$BUILT" --time "$TIME" --jobs 4
+                exec node_modules/.bin/etcdsim pull-request $SCENARIOS --build "$BUILD" --built "$BUILT" --binary "$OLDER" --time "$TIME" --jobs 4
             env:
               # One commit, or a tarball from `npm pack`: its URL, or its path in the repository, beginning with `./`.
               - name: ETCDSIM_PACKAGE
@@ -27,6 +27,9 @@ presubmits:
                 value: ""
               - name: BUILT
                 value: bin/etcd
+              # The release for upgrades and downgrades. `previous` downloads the minor before your build.
+              - name: OLDER
+                value: previous
               - name: SCENARIOS
                 value: all
               - name: TIME

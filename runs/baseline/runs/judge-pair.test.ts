@@ -125,3 +125,14 @@ test.each([
   const twins = {onBuild: async () => ({view: view(withOtherTiming)}), onBaseline: async () => ({view: view(right)})};
   expect((await effectOf([run(view(own)), run(view(right))], twins)).kind).toBe(kind);
 });
+
+test.each([
+  [[], 'new'],
+  [[{name: 'leaks'}], undefined],
+  [[{name: 'processes'}], undefined],
+])('a leak that the baseline lacks, which has left out %j, is %s', (leftOut, verdict) => {
+  const leak = {kind: 'violation', check: 'leaks', rule: 'gauge-leaks', message: '', atUs: 9_000_000};
+  const baseline = run(view(right));
+  const pair = [run(view(right), [leak]), {...baseline, record: {...baseline.record, leftOut}}];
+  expect(verdictOfPair(leak, pair)).toBe(verdict);
+});

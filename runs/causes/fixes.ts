@@ -1,0 +1,28 @@
+// runs/causes/fixes.ts: the known bugs and open causes that a review tries on both builds, and the answers so far.
+import {type FixTask, fixTasks} from '../state/fixed-by-change.ts';
+import type {Found} from './found.ts';
+import type {Turns} from './turns.ts';
+
+export class Fixes {
+  private readonly answers: Map<string, boolean>;
+  private readonly waiting: FixTask[];
+
+  /** `saved`: of earlier attempts or of shards. */
+  constructor(review: Parameters<typeof fixTasks>[0], saved: readonly Found[]) {
+    this.answers = new Map(saved.flatMap(({fixes = []}) => fixes));
+    this.waiting = fixTasks(review).filter(({name}) => !this.answers.has(name));
+  }
+
+  get found(): Pick<Found, 'fixes'> {
+    return this.answers.size === 0 ? {} : {fixes: [...this.answers]};
+  }
+
+  /** They share the time of the replays. */
+  next({replaySeconds}: Turns): FixTask | undefined {
+    return replaySeconds === 0 ? undefined : this.waiting.shift();
+  }
+
+  finish({name}: FixTask, isFixed: boolean): void {
+    this.answers.set(name, isFixed);
+  }
+}
