@@ -10,6 +10,7 @@ import {InputError} from '../base/input-error.ts';
 import {workOfThread} from '../base/work.ts';
 import {targetsOf} from '../cli/campaign/campaign-targets.ts';
 import {EXIT_OK} from '../cli/exit-code.ts';
+import {useDriver} from '../cli/options/driver-option.ts';
 import {KnownBlocks} from '../cluster/engines/binary/etcd-blocks.ts';
 import {withCoverage} from '../cluster/engines/binary/etcd-functions.ts';
 import {findBuilds} from '../cluster/engines/binary/find-builds.ts';
@@ -52,7 +53,7 @@ await runTool('rare-functions', async () => {
   const side = {release, build};
   const tables = {...rareFunctions()};
   const isWanted = (table: TableName): boolean => only === undefined || only === table;
-  if (isWanted('seeds')) tables.seeds = await seedsOn(side);
+  if (isWanted('seeds')) tables.seeds = await seedsOn({release, build: await useDriver(build)});
   if (isWanted('scenarios')) tables.scenarios = await tableOf(release, scenariosOn(side), RARE_PART.scenarios);
   if (isWanted('batches')) tables.batches = await tableOf(release, batchesOn(side), RARE_PART.batches);
   writeFileSync(RARE_FUNCTIONS_FILE, JSON.stringify(tables));

@@ -1,31 +1,48 @@
-// Two real releases stand for the builds before and after a change: only the older one has #22314, and both have #18055.
-import {expect, test} from 'vitest';
-import {findCurrentBinaries, findRealBinaries} from '../../base/testing/outside.ts';
+// Two real releases stand for the builds before and after a change: a role without a name ends a member of 3.3, and none of 3.4.
+import {describe, expect, test} from 'vitest';
+import {findRealBinaries} from '../../base/testing/outside.ts';
 import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
+import {onBuilds} from '../../history/engine.ts';
 import {buildOverride} from '../../history/overrides.ts';
+import {runStored} from '../../scenarios/testing/plans.ts';
 import {fakeSpec} from '../testing/fake-shards.ts';
 import {fixTasks, isFixedByChange} from './fixed-by-change.ts';
+import {smallCaseOf} from './replay.ts';
 import {NO_STATE} from './state.ts';
 
-const [before, after] = [findRealBinaries().get('3.5.16'), findCurrentBinaries().get('3.6.18')];
+const [before, after] = ['3.3.25', '3.4.23'].map((release) => findRealBinaries().get(release));
 const buildAt = (path) => Object.values(findBuilds([{path, place: path}]))[0];
-const SAVING = 'snap.(*Snapshotter).SaveDBFrom';
 
-test.runIf(before && after).each([
-  ['22314', SAVING, true],
-  ['18055', SAVING, false],
-  ['22314', 'auth.(*authStore).RoleDelete', false],
-])(
-  'does it fix %s by a change of %s: %s',
-  async (name, changed, isFixed) => {
-    const baseline = buildAt(before);
-    const spec = fakeSpec({
-      targets: [{scenario: 'search'}],
-      overrides: [buildOverride('3.6.18', buildAt(after))],
-      baseline: {build: baseline, release: '3.5.16', replaces: '3.6.18', changed: [changed]},
-    });
-    const task = fixTasks({spec, state: NO_STATE, local: {baseline}}).find((one) => one.name === name);
+const PLAN = {
+  cluster: {release: '3.3.25', memberCount: 1},
+  traffic: {clientCount: 1, operationsPerSecond: 0.5, watcherCount: 0},
+  requests: [{atUs: 1_500_000, target: {who: 'all'}, calls: [{op: 'call', rpc: 'Auth/RoleAdd', request: {name: ''}}]}],
+  safetyUs: 2_000_000,
+};
+
+function reviewOf(changed) {
+  const baseline = buildAt(before);
+  const spec = fakeSpec({
+    targets: [{scenario: 'search'}],
+    overrides: [buildOverride('3.4.23', buildAt(after))],
+    baseline: {build: baseline, release: '3.3.25', replaces: '3.4.23', changed: [changed]},
+  });
+  return {spec, local: {baseline}};
+}
+
+describe.runIf(before && after)('a review', () => {
+  test.each([
+    ['auth.(*authStore).RoleAdd', true],
+    ['auth.(*authStore).RoleDelete', false],
+  ])('of a change of %s fixes the open cause: %s', async (changed, isFixed) => {
+    const record = runStored(PLAN, {seed: 1, engine: onBuilds({'3.3.25': buildAt(before)})});
+    const task = {kind: 'fix', name: 'member-exited', small: smallCaseOf(record, 'search'), ...reviewOf(changed)};
     expect(await isFixedByChange(task)).toBe(isFixed);
-  },
-  300_000,
-);
+  });
+
+  test('tries the public bugs, and does not claim one that both builds have', async () => {
+    const tasks = fixTasks({...reviewOf('rafthttp.checkVersionCompability'), state: NO_STATE});
+    expect(tasks.map(({name}) => name)).toEqual(expect.arrayContaining(['18055', '21829']));
+    expect(await isFixedByChange(tasks.find(({name}) => name === '21829'))).toBe(false);
+  });
+});
