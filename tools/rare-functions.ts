@@ -61,7 +61,9 @@ await runTool('rare-functions', async () => {
   return EXIT_OK;
 });
 
-const functionOf = (block: string): string => block.replace(/@\d+$/, '');
+function functionOf(block: string): string {
+  return block.replace(/@\d+$/, '');
+}
 
 /**
  * For each function, the last seeds that were the first to reach one of its blocks, because those have the rarest ones. Only
