@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest';
-import {avoidsIn, planWithout} from '../schedule/avoid.ts';
+import {attemptWithout, avoidsIn} from '../schedule/avoid.ts';
 import {LikelyTriggers} from './likely-triggers.ts';
 
 /** Every second plan has a kill, every tenth a full disk, and every fourth goes through the proxy. */
@@ -26,7 +26,7 @@ test('a trigger is the rarest trait of all runs of a frequent cause', () => {
 });
 
 test('four of five runs get the first plan with the fewest triggers', () => {
-  const from = (first) => planWithout(['kill', 'disk-full'], (attempt) => planOf({seed: first + 2 * attempt}));
-  expect([from(10), from(2), from(3)]).toEqual([planOf({seed: 12}), undefined, undefined]);
+  const from = (first) => attemptWithout(['kill', 'disk-full'], (attempt) => planOf({seed: first + 2 * attempt}));
+  expect([from(10), from(2), from(3)]).toEqual([1, 0, 0]);
   expect([0, 1, 2, 3, 4].filter((round) => avoidsIn(round, ['kill']))).toEqual([1, 2, 3, 4]);
 });

@@ -60,7 +60,7 @@ const searchOf = (seed) => ({scenario: 'search', seed});
 const reviewOf = (changed, limits = {}) =>
   fakeSpec({overrides: ON_BINARY, seeds: {first: 1001}, limits, baseline: {changed, replaces: '3.7.5'}});
 
-test.each(['mvcc.(*store).compact', 'mvcc.(*store).newMethod'])('a change of %s begins with shipped seeds', (name) => {
+test.each(['mvcc.(*store).Compact', 'mvcc.(*store).newMethod'])('a change of %s begins with shipped seeds', (name) => {
   const [first, second] = seedsThatReach([name]);
   const jobs = new CampaignJobs(reviewOf([name]), {});
   const plans = [1001, 1002, 1003].map((seed) => planOf('search', jobs.begin(searchOf(seed))));
