@@ -59,9 +59,9 @@ test('explain keeps the files of another run, and its command repeats the run th
   const before = kept();
   const {status, stdout} = await etcdsim('explain', path);
   expect([status, kept()]).toEqual([1, before]);
-  const [, folder = '', seed] = /open +(\S+\/power-loss-(\d+)-[0-9a-f]{8})\/index\.html/.exec(stdout) ?? [];
+  const [, folder = ''] = /open +(\S+\/power-loss-\d+-[0-9a-f]{8})\/index\.html/.exec(stdout) ?? [];
   expect(dirname(folder)).toBe(at('format-2'));
-  expect(stdout).toContain(`run --seed ${seed} --plan ${path}`);
+  expect(stdout).toMatch(new RegExp(`original +\\S+ replay ${path}`));
   expect((await etcdsim('replay', join(folder, 'small.json'))).stdout).toContain(', as recorded');
 });
 

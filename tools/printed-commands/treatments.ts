@@ -49,7 +49,7 @@ const FIND_BUG: Executed = {
   like: /^known-bugs find/,
   complete: adding('--json'),
   exitCode: EXIT_VIOLATION,
-  prints: /"found":/,
+  prints: /"verdict":"violation"/,
 };
 
 /** These need only the clone. */
