@@ -16,7 +16,7 @@ import type {ResultLine} from '../../runs/output/result-line.ts';
 import {writeReports} from '../../runs/output/write-reports.ts';
 import type {PlannedQueue} from '../../runs/queue.ts';
 import type {CampaignResults} from '../../runs/results/campaign-results.ts';
-import {isOverdrawn, turnsOf} from '../../runs/schedule/policy.ts';
+import {isOverdrawn, turnsBesideWorkers, turnsOf} from '../../runs/schedule/policy.ts';
 import type {RunKey} from '../../runs/spec.ts';
 import {nightsBefore} from '../../runs/state/state.ts';
 import type {Stopper} from '../../runs/stopper.ts';
@@ -223,10 +223,8 @@ export class Coordinator {
     const {threadCount, stopper, openQueue, file} = this.options;
     const {limitSeconds, runSeconds, threads} = this;
     if (this.areRunsOver) return {};
-    // Workers make the runs, so the threads of this machine take no time from them.
-    if (openQueue !== undefined) return {explains: Number.isFinite(limitSeconds)};
     const promised = addSpent({all: 0, start: 0, ...threads.seconds({isPromised: true})}, file.spent);
-    return turnsOf({
+    return (openQueue === undefined ? turnsOf : turnsBesideWorkers)({
       threadCount,
       limitSeconds,
       secondsLeft: stopper.secondsLeft,

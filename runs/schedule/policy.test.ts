@@ -1,7 +1,7 @@
 // A night on one thread, in made-up seconds. Each task takes all the time that it gets.
 import {expect, test} from 'vitest';
 import {secondsToExplain} from '../causes/turns.ts';
-import {shareOf, turnsOf} from './policy.ts';
+import {shareOf, turnsBesideWorkers, turnsOf} from './policy.ts';
 
 function night(limitSeconds, replayCount, rivalCount) {
   const promised = {causes: 0, comparisons: 0, replays: 0, explanations: 0, runs: 0};
@@ -74,4 +74,13 @@ test('a run that is too long to be explained in the share is not begun', () => {
       {secondsLeft: 500, eventCount: 300_000, rivalCount: 1},
     ),
   ).toBe(0);
+});
+
+test('beside workers, replays get a quarter of the time, and never ahead of it', () => {
+  const secondsAfter = (seconds, replays) =>
+    turnsBesideWorkers({threadCount: 1, limitSeconds: 400, secondsLeft: 400 - seconds, promised: {replays}})
+      .replaySeconds;
+  expect([secondsAfter(10, 0), secondsAfter(40, 20), secondsAfter(100, 20), secondsAfter(390, 100)]).toEqual([
+    100, 0, 80, 0,
+  ]);
 });

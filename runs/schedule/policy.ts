@@ -123,6 +123,13 @@ export function turnsOf(progress: Progress): Turns {
   };
 }
 
+/** Workers make the runs, so these threads take no time from them. But replays must leave time for what decides the verdict. */
+export function turnsBesideWorkers({threadCount, limitSeconds, secondsLeft, promised}: Progress): Turns {
+  if (!Number.isFinite(limitSeconds)) return {explains: false};
+  const partOf = (seconds: number): number => Math.max(0, OVERDRAWN * seconds * threadCount - promised.replays);
+  return {explains: true, replaySeconds: partOf(limitSeconds - secondsLeft) > 0 ? partOf(limitSeconds) : 0};
+}
+
 export const isOverdrawn = (
   {replays, explanations}: SecondsByPurpose,
   limitSeconds: number,
