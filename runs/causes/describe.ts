@@ -184,7 +184,9 @@ function comparisonOf({own}: Entry, {endedBy}: Found): BaselineComparison {
 /** If the only build of the state is tonight's, each cause is as old as that. */
 function ageOf(entry: Entry, spec: CampaignSpec): ReportedCause['age'] {
   const {comparison, first} = entry.own?.age ?? {};
-  const isEarlier = first !== undefined || entry.status === 'open' || spec.past?.change === 'none';
+  // Its first night can have been that of a regression, which must not turn green without a single run on an earlier build.
+  const isUntried = entry.status === 'open' && comparison?.seedCount === 0;
+  const isEarlier = first !== undefined || (!isUntried && (entry.status === 'open' || spec.past?.change === 'none'));
   if (isUndated(entry, spec)) return {verdict: 'undecided', comparison, isEarlier};
   const isOld = entry.own?.age?.verdict === 'old' || spec.past?.change === 'none';
   return entry.status === 'new' && !isDifferenceEntry(entry) && isOld ? {verdict: 'old'} : undefined;

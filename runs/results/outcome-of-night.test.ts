@@ -9,10 +9,10 @@ import {CampaignResults} from './campaign-results.ts';
 const [TONIGHT, LAST] = ['b', 'a'].map((letter) => ({sha256: letter, version: '3.7.5', commit: letter.repeat(9)}));
 
 /** `age`: what the earlier builds say about the failure of the first seed. Undefined: there was no time. */
-function night({fails = true, age, unknownCount = 0, accept = [], limits = {}, ended = 'time'}) {
+function night({fails = true, age, unknownCount = 0, accept = [], limits = {}, ended = 'time', state = NO_STATE}) {
   const past = {build: TONIGHT, earlier: [LAST], change: 'unknown', accepts: []};
   const spec = fakeSpec({past, seeds: {first: 1, last: 200}, limits: {timeMs: 60_000, ...limits}});
-  const common = {out: '.', program: 'etcdsim', command: '', state: NO_STATE, stateFolder: '.'};
+  const common = {out: '.', program: 'etcdsim', command: '', state, stateFolder: '.'};
   const results = new CampaignResults({...common, spec, failOn: 'regression', accepted: new AcceptedFailures(accept)});
   for (const [at, line] of [...fakeLines(spec, (seed) => (fails && seed === 1 ? STALE : undefined))].entries())
     results.add(at > 0 && at <= unknownCount ? {...line, verdict: 'unknown', message: 'gave up'} : line);
@@ -36,4 +36,15 @@ test.each([
   ],
 ])('%j', (given, expected) => {
   expect(night(given)).toBe(expected);
+});
+
+test.each([
+  [0, /^UNDECIDED/],
+  [20, /^PASSED .*1 undecided/],
+])('a cause that the last night has left undecided, after %i runs on an earlier build', (seedCount, expected) => {
+  const last = {id: 'last', date: '2026-12-02', runCount: 1, scenarios: {}, causes: {'stale-read': 1}, resolved: []};
+  const cause = {name: 'stale-read', formerNames: [], title: 'A stale read', check: STALE.check, isUndated: true};
+  const comparison = {verdict: 'undecided', seedCount, failedCount: 0, baselineFailedCount: 0};
+  const state = {...NO_STATE, nights: [last], causes: [cause]};
+  expect(night({state, age: {verdict: 'undecided', comparison}})).toMatch(expected);
 });
