@@ -1,8 +1,10 @@
 // history/left-out.ts: what a verdict does not cover: checks that did not apply, faults that these members cannot have,
 // traffic that was not sent because of a known bug of etcd, known bugs that a check let pass, and parts of a Go program
 // that the supervisor did not recognise. The code that skips something gives its name; this file has the words.
+
 import {z} from 'zod';
 import {groupBy} from '../base/group-by.ts';
+import {PROCESS_CHECKS} from './findings/checks/processes.ts';
 
 type Kind = 'check' | 'fault' | 'traffic' | 'excuse' | 'go';
 
@@ -62,6 +64,7 @@ const CHECKS = {
   ),
   'commit-majority': check('the majority behind each commit', 'the beginning of the log was not seen'),
   model: check('the comparison with the model', 'a log was lost or damaged, or the model cannot execute it'),
+  'model-at-small-limit': check('the comparison with the model', 'a limit of the binary was lowered'),
   'model-members': check('the comparison of member lists with the model', 'the members ran several releases'),
   'member-states': check('the state after each entry and restart', NOT_SEEN),
   'applied-log': check('applied entries', NOT_SEEN),
@@ -211,6 +214,10 @@ export const leftOutSchema = z.strictObject({
 });
 
 export type LeftOut = Readonly<z.infer<typeof leftOutSchema>>;
+
+/** A run that was not examined for it, or not to the end, says nothing about a leak or a hang. */
+export const isUnexamined = (check: string, leftOut: readonly LeftOut[] = []): boolean =>
+  check in PROCESS_CHECKS && leftOut.some(({name}) => name === 'processes' || name === check);
 
 /** With the number of passed runs of a campaign for which it holds. */
 export type CountedLeftOut = LeftOut & {readonly runCount: number};

@@ -4,6 +4,7 @@ import {unlessUnexamined} from './recorded-failure.ts';
 
 test.each([
   ['leaks', ['processes'], 'unknown'],
+  ['leaks', ['leaks'], 'unknown'],
   ['leaks', ['watches'], 'ok'],
   ['durability', ['processes'], 'ok'],
 ])('for a failure of %s, a run without a finding that leaves out %s is %s', (check, names, verdict) => {

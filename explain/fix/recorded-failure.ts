@@ -2,11 +2,10 @@
 
 import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
-import {PROCESS_CHECKS} from '../../history/findings/checks/processes.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {isIndependent} from '../../history/findings/independent.ts';
 import {isAlike, symptomOf} from '../../history/findings/same-failure.ts';
-import type {LeftOut} from '../../history/left-out.ts';
+import {isUnexamined, type LeftOut} from '../../history/left-out.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {
   commonSituation,
@@ -49,11 +48,9 @@ export function withoutOtherAssertions<Run extends TriedRun>(run: Run, isSame: (
   return isOurs ? {...run, verdict: 'unknown'} : run;
 }
 
-/** A run whose processes were not examined says nothing about a leak or a hang. `check`: that of the failure. */
-export function unlessUnexamined<Run extends TriedRun>(run: Run, check: string, leftOut: readonly LeftOut[] = []): Run {
-  const isUnexamined = check in PROCESS_CHECKS && leftOut.some(({name}) => name === 'processes');
-  return isUnexamined && run.verdict === 'ok' ? {...run, verdict: 'unknown'} : run;
-}
+/** `check`: that of the failure. */
+export const unlessUnexamined = <Run extends TriedRun>(run: Run, check: string, leftOut?: readonly LeftOut[]): Run =>
+  run.verdict === 'ok' && isUnexamined(check, leftOut) ? {...run, verdict: 'unknown'} : run;
 
 /** A case that no longer starts a program has not tried its new code. */
 const programsStartedIn = ({plan}: RunRecord, place: string): Situation =>

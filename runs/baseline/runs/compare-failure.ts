@@ -16,13 +16,14 @@ import {Budget, COMPARISON_EVENTS, REDUCTION_EVENTS} from '../../../explain/repe
 import {REST_US, withoutTheRest} from '../../../explain/shrink/plan-changes.ts';
 import {passesOtherwise} from '../../../history/counted-findings.ts';
 import type {Finding} from '../../../history/findings/finding.ts';
+import {isUnexamined} from '../../../history/left-out.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
 import {isCasePlan} from '../../../library/journal/record.ts';
 import type {BaselineComparison} from '../../../reports/campaign/campaign-report.ts';
 import {type Plan, parseRecordedPlan} from '../../../scenarios/plan/plan.ts';
 import {validPlan} from '../../../scenarios/plan/valid-plan.ts';
 import {differenceOf, differenceText, partingOf} from './first-difference.ts';
-import {type Pair as RunPair, timeOf, verdictOfPair, viewsOf, wasLeftOut, wholeRun} from './judge-pair.ts';
+import {type Pair as RunPair, timeOf, verdictOfPair, viewsOf, wholeRun} from './judge-pair.ts';
 import {type Baseline, PairedRuns} from './paired-runs.ts';
 import {type Counts, compareSeeds, type Pair} from './significance.ts';
 
@@ -120,7 +121,8 @@ function futuresOf(like: Finding, runs: PairedRuns, fromUs: number): () => Promi
       const {record: before} = wholeRun(await runs.onBaseline({future}));
       const ending = endingIn(like, resultOf(before), []);
       const hasResult = ending === 'passes' ? passesOtherwise(before) : ending.startsWith('fails');
-      if (ending !== 'fails' && wasLeftOut(like, before)) return 'the processes of the baseline could not be examined';
+      if (ending !== 'fails' && isUnexamined(like.check, before.leftOut))
+        return 'the processes of the baseline could not be examined';
       if (!hasResult) return `runs of the baseline have no result: ${before.findings[0]?.message}`;
       const {record} = wholeRun(await runs.onBuild({future}));
       return {fails: findingLike(like, record) !== undefined, baselineFails: ending === 'fails'};

@@ -3,11 +3,11 @@
 
 import {must} from '../../../base/assert.ts';
 import type {RunView} from '../../../cluster/evidence/specification/run-view.ts';
-import {PROCESS_CHECKS} from '../../../history/findings/checks/processes.ts';
 import {isRace, racingFunctionsOf} from '../../../history/findings/data-race.ts';
 import type {Finding} from '../../../history/findings/finding.ts';
 import {isIndependentViolation} from '../../../history/findings/independent.ts';
 import {outlineOf, signatureOf} from '../../../history/findings/same-failure.ts';
+import {isUnexamined} from '../../../history/left-out.ts';
 import {notesAbout} from '../../../history/notes.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
 import {innerStallsIn} from '../../../history/stalls.ts';
@@ -91,10 +91,6 @@ function isInBaseline(finding: Finding, own: RunRecord, baseline: RunRecord): bo
   return isIn(baseline, finding) || baseline.findings.some((one) => mayBeRenamed(finding, one) && !isIn(own, one));
 }
 
-/** A run that was not examined for it, or not to the end, says nothing about a leak or a hang. */
-export const wasLeftOut = ({check}: Finding, {leftOut = []}: RunRecord): boolean =>
-  check in PROCESS_CHECKS && leftOut.some(({name}) => name === 'processes' || name === check);
-
 /** Undefined: this pair cannot tell, because a harmless change can tip an old race. */
 export function verdictOfPair(finding: Finding, pair: Pair): 'old' | 'new' | undefined {
   const [{record}, {record: other}] = pair;
@@ -108,7 +104,8 @@ export function verdictOfPair(finding: Finding, pair: Pair): 'old' | 'new' | und
   const isInStep = partedUs >= foundUs || isOfDifference;
   // While they are in step, the same failure at another time is another one.
   if (alike.some((one) => !isInStep || Math.abs(timeOf(one, other) - foundUs) <= RECORDING_US)) return 'old';
-  const hasResult = (other.verdict === 'ok' || other.verdict === 'violation') && !wasLeftOut(finding, other);
+  const hasResult =
+    (other.verdict === 'ok' || other.verdict === 'violation') && !isUnexamined(finding.check, other.leftOut);
   return isInStep && hasResult && stallsOf(record, foundUs) === stallsOf(other, foundUs) ? 'new' : undefined;
 }
 
