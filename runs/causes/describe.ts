@@ -31,7 +31,7 @@ import {type CampaignSpec, isReview} from '../spec.ts';
 import {storedSeverityOf} from '../state/state.ts';
 import {blamedFinding, severityOfCause} from './culprits.ts';
 import type {Entry} from './entries.ts';
-import {groupsOf, isDifferenceEntry, isUndated, regressionOf} from './entries.ts';
+import {groupsOf, isDifferenceEntry, isUndated, isUntried, regressionOf} from './entries.ts';
 import type {Found, KeptRun} from './found.ts';
 import {runCountOf} from './found.ts';
 import {KEPT_MAX, shortestFirst} from './groups.ts';
@@ -184,9 +184,8 @@ function comparisonOf({own}: Entry, {endedBy}: Found): BaselineComparison {
 /** If the only build of the state is tonight's, each cause is as old as that. */
 function ageOf(entry: Entry, spec: CampaignSpec): ReportedCause['age'] {
   const {comparison, first} = entry.own?.age ?? {};
-  // Its first night can have been that of a regression, which must not turn green without a single run on an earlier build.
-  const isUntried = entry.status === 'open' && comparison?.seedCount === 0;
-  const isEarlier = first !== undefined || (!isUntried && (entry.status === 'open' || spec.past?.change === 'none'));
+  const isFromBefore = entry.status === 'open' || spec.past?.change === 'none';
+  const isEarlier = first !== undefined || (isFromBefore && !isUntried(entry, spec));
   if (isUndated(entry, spec)) return {verdict: 'undecided', comparison, isEarlier};
   const isOld = entry.own?.age?.verdict === 'old' || spec.past?.change === 'none';
   return entry.status === 'new' && !isDifferenceEntry(entry) && isOld ? {verdict: 'old'} : undefined;

@@ -72,6 +72,14 @@ export function isUndated(entry: Entry, {past: night}: Pick<CampaignSpec, 'past'
   return !isOpen(past) || earlier?.isUndated === true;
 }
 
+/** Its first night can have been that of a regression, which must not turn green without a single run on an earlier build. */
+export function isUntried(entry: Entry, spec: Pick<CampaignSpec, 'past'>): boolean {
+  const seedCount = entry.own?.age?.comparison?.seedCount;
+  if (!isUndated(entry, spec) || entry.own?.age?.first !== undefined) return false;
+  if (entry.status === 'new') return spec.past?.change !== 'none' && (seedCount ?? 0) === 0;
+  return seedCount === undefined ? entry.earlier?.isUntried === true : seedCount === 0;
+}
+
 /** Those that this night has found or resolved, and those that stand from earlier nights. */
 export function entriesOf(evidence: Evidence): Entry[] {
   const {found, state, id} = evidence;

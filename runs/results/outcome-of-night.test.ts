@@ -48,3 +48,12 @@ test.each([
   const state = {...NO_STATE, nights: [last], causes: [cause]};
   expect(night({state, age: {verdict: 'undecided', comparison}})).toMatch(expected);
 });
+
+test.each([
+  [true, /^UNDECIDED/],
+  [undefined, /^PASSED .*1 undecided/],
+])('a second night without time to compare a cause, for which isUntried is %s', (isUntried, expected) => {
+  const last = {id: 'last', date: '2026-12-02', runCount: 1, scenarios: {}, causes: {'stale-read': 1}, resolved: []};
+  const cause = {name: 'stale-read', formerNames: [], title: 'A stale read', check: STALE.check, isUndated: true};
+  expect(night({state: {...NO_STATE, nights: [last], causes: [{...cause, isUntried}]}})).toMatch(expected);
+});

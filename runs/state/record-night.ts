@@ -10,7 +10,15 @@ import {namesOfReleases} from '../../history/overrides.ts';
 import type {BuildFiles} from '../baseline/build-copies.ts';
 import {factsOf} from '../causes/describe.ts';
 import type {Entry} from '../causes/entries.ts';
-import {entriesOf, groupsOf, isDifferenceEntry, isUndated, regressionOf, replayOf} from '../causes/entries.ts';
+import {
+  entriesOf,
+  groupsOf,
+  isDifferenceEntry,
+  isUndated,
+  isUntried,
+  regressionOf,
+  replayOf,
+} from '../causes/entries.ts';
 import {copiedExplanation, folderOfCause} from '../causes/explanations.ts';
 import type {Found, SavedExplanation} from '../causes/found.ts';
 import {runCountOf} from '../causes/found.ts';
@@ -176,6 +184,7 @@ function earlierCauseOf(entry: Entry, spec: Manifest['spec'], keep: Keep): Earli
     symptomOf: own?.symptomOf ?? earlier?.symptomOf,
     regression: regressionOf(entry, spec.past?.build),
     isUndated: isUndated(entry, spec) || undefined,
+    isUntried: isUntried(entry, spec) || undefined,
     publicBug: own?.publicBug,
     trigger: earlier?.trigger ?? own?.trigger,
     executed: isFresh ? undefined : earlier?.executed,

@@ -33,6 +33,8 @@ const earlierCause = z.object({
   regression: regressionSchema.optional(),
   /** No comparison has shown yet whether it is a regression. */
   isUndated: z.boolean().optional(),
+  /** Nor has an earlier build made its run. */
+  isUntried: z.boolean().optional(),
   /** See Group. */
   publicBug: z.string().optional(),
   trigger: z.string().optional(),
