@@ -18,6 +18,7 @@ function binarySettingsIn({cluster, tls, checksProcesses}: Plan): string[] {
   return [
     ...Object.keys(cluster.binaryFlags ?? {}).map((flag) => `cluster.binaryFlags: ${flag}`),
     ...Object.keys(cluster.goVariables ?? {}).map((variable) => `cluster.goVariables: ${variable}`),
+    ...Object.keys(cluster.loweredLimits ?? {}).map((limit) => `cluster.loweredLimits: ${limit}`),
     ...(cluster.readsEverySync === true ? ['cluster.readsEverySync: this setting'] : []),
     ...(tls === undefined ? [] : ['tls: this setting']),
     ...(checksProcesses === true ? ['checksProcesses: this setting'] : []),

@@ -4,7 +4,7 @@ import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import {locateBuild} from '../../cluster/engines/binary/build-file.ts';
 import {type Build, buildsIn, nameOfBuild, type PlanOverride} from '../../history/overrides.ts';
-import {counted} from '../../reports/format.ts';
+import {counted, someOf} from '../../reports/format.ts';
 import {haveSamePrograms} from '../../runs/baseline/build-copies.ts';
 import {type Change, changedLinesIn} from '../../runs/baseline/change/change.ts';
 import {type BuildComparison, changeOf, compareBuilds} from '../../runs/baseline/change/changed-functions.ts';
@@ -92,7 +92,9 @@ function diffNotes(change: Change): string[] {
     fileCount === 0
       ? 'no changed line with code was found in the binary'
       : `the search is focused on ${counted(lines.length, 'changed line')} with code, in ${counted(fileCount, 'file')}`;
-  return [found, ...diff.warnings.map((warning) => `warning: ${warning}`)];
+  const limits = change.largeLimits?.map(({name}) => name);
+  const lowered = limits === undefined ? [] : [`some runs lower the limits of those lines: ${someOf(limits)}`];
+  return [found, ...lowered, ...diff.warnings.map((warning) => `warning: ${warning}`)];
 }
 
 function throughNotes({intermediaries = [], sparesMembers}: Change): string[] {

@@ -72,7 +72,7 @@ const weights =
 
 /** The first flags are tried one by one. */
 const withoutFlag =
-  (field: 'flags' | 'binaryFlags' | 'goVariables', index: number): Change =>
+  (field: 'flags' | 'binaryFlags' | 'goVariables' | 'loweredLimits', index: number): Change =>
   (plan) => {
     const flags = plan.cluster[field] ?? {};
     const name = Object.keys(flags)[index];
@@ -162,7 +162,7 @@ export const SIMPLER: readonly (readonly Change[])[] = [
   [allOf(SETTINGS.flatMap((choices) => choices.slice(0, 1)))],
   ...SETTINGS,
   // The last one first, because a removal moves the later ones.
-  ...(['flags', 'binaryFlags', 'goVariables'] as const).flatMap((field) =>
+  ...(['flags', 'binaryFlags', 'goVariables', 'loweredLimits'] as const).flatMap((field) =>
     Array.from({length: 10}, (_, index): Change[] => [withoutFlag(field, 9 - index)]),
   ),
   [defaultsOf('walSegmentBytes')],

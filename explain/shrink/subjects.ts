@@ -44,7 +44,7 @@ const withoutField =
     rest(walkPlan(plan, {call: (one) => withEachField(one, (key, value) => (key === name ? undefined : value))}));
 
 export const withoutFlags: Change = ({
-  cluster: {binaryFlags: _flags, goVariables: _variables, ...cluster},
+  cluster: {binaryFlags: _flags, goVariables: _variables, loweredLimits: _limits, ...cluster},
   ...plan
 }) => {
   const {walSegmentBytes, backendBatchLimit} = DEFAULTS.cluster;

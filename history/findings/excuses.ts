@@ -18,6 +18,7 @@ export const EXCUSES = {
     `etcd ${release} has no --bcrypt-cost, so the logins of this plan may need more CPU time than this computer has`,
   'session-write': ({method}: {readonly method: string}) =>
     `a call of ${method} without a lease can have written a key that the history lacks, and the members' log is not known`,
+  'lowered-limit': ({description}: Described) => `${description}, and this may follow from the small value alone`,
   'busy-computer': ({description}: Described) => description,
 };
 

@@ -402,6 +402,8 @@ export interface CampaignReport extends FailRules {
   readonly change?: ChangeSummary | undefined;
   /** Of a review: the known bugs, as `#18055`, and the open causes that fail on the baseline, and not on the build. */
   readonly fixes?: readonly string[] | undefined;
+  /** How many others were not tried to the end. */
+  readonly untriedFixCount?: number | undefined;
   /** Present if the campaign begins with the differential test. Its changes are among those of `change`. */
   readonly differential?: DifferentialSummary | undefined;
   /** Present if the campaign compares the costs of both builds. */

@@ -50,3 +50,9 @@ test('a job with too little time says what it has left out', () => {
   expect(lines[0]).toBe('PASSED, but the differential test has not ended');
   expect(lines).toContain('Left out, because the job ended first: TLS and etcdctl');
 });
+
+test('a review says how many known bugs it has not tried', () => {
+  expect(reviewLines({...reportOf({}), untriedFixCount: 2})).toContain(
+    'Left out, because the job ended first: 2 known bugs that the change may fix',
+  );
+});

@@ -129,7 +129,7 @@ function testedText(report: CampaignReport): string {
 
 /** What was not tried, and where the rest is. */
 function lastLines(report: CampaignReport, old: readonly ReportedCause[], page: string | undefined): string[] {
-  const {differential, cost, trust, untested = [], outcome} = report;
+  const {differential, cost, trust, untested = [], outcome, untriedFixCount} = report;
   const hasFailed = outcome === 'failed';
   const neverRan = missedRanges(trust.changedLines?.lines ?? []).map((range) => shortPlace(placeOf(range)));
   const lacksCosts = cost !== undefined && cost.comparedCount + cost.skipped.length < (cost.actionCount ?? 1);
@@ -139,6 +139,7 @@ function lastLines(report: CampaignReport, old: readonly ReportedCause[], page: 
     differential &&
       differential.unexaminedCount > 0 &&
       `${counted(differential.unexaminedCount, 'further difference')}`,
+    untriedFixCount && `${counted(untriedFixCount, 'known bug')} that the change may fix`,
   ].filter(Boolean);
   const lacks = differential?.lacks ?? untested.map(({scenario}) => scenario);
   const names = [

@@ -6,15 +6,18 @@ import type {Turns} from './turns.ts';
 export class Fixes {
   private readonly answers: Map<string, boolean>;
   private readonly waiting: FixTask[];
+  private readonly names: readonly string[];
 
   /** `saved`: of earlier attempts or of shards. */
   constructor(review: Parameters<typeof fixTasks>[0], saved: readonly Found[]) {
     this.answers = new Map(saved.flatMap(({fixes = []}) => fixes));
     this.waiting = fixTasks(review).filter(({name}) => !this.answers.has(name));
+    this.names = this.waiting.map(({name}) => name);
   }
 
-  get found(): Pick<Found, 'fixes'> {
-    return this.answers.size === 0 ? {} : {fixes: [...this.answers]};
+  get found(): Pick<Found, 'fixes' | 'untriedFixCount'> {
+    const untriedFixCount = this.names.filter((name) => !this.answers.has(name)).length;
+    return {...(this.answers.size > 0 && {fixes: [...this.answers]}), ...(untriedFixCount > 0 && {untriedFixCount})};
   }
 
   /** They share the time of the replays. */

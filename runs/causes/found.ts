@@ -235,6 +235,8 @@ const found = z.object({
   unreplayed: z.array(nameSchema).optional(),
   /** Of a review: the known bugs and open causes that were tried on both builds, and whether the change fixes each. */
   fixes: z.array(z.tuple([z.string(), z.boolean()])).optional(),
+  /** How many more have got no answer. */
+  untriedFixCount: z.number().optional(),
   /** What experiments have shown, so that a continuation does not repeat them: the run, its cause, and `hasOther`. */
   decided: z.array(z.tuple([z.string(), nameSchema, z.boolean()])),
   /** The causes and the kinds of changed behaviour that have a page with both builds. */

@@ -81,6 +81,7 @@ export function makeReport(input: ReportInput): CampaignReport {
     fixes: found.fixes?.flatMap(([name, isFixed]) =>
       isFixed ? (KNOWN_BUGS.has(name) ? `#${name}` : printedNameOf(name)) : [],
     ),
+    untriedFixCount: found.untriedFixCount,
     differential:
       scenariosOf(spec).includes(DIFFERENTIAL) && isPart(spec, DIFFERENTIAL) ? tally.differential.summary() : undefined,
     cost,

@@ -9,13 +9,26 @@ import {CampaignResults} from './campaign-results.ts';
 const [TONIGHT, LAST] = ['b', 'a'].map((letter) => ({sha256: letter, version: '3.7.5', commit: letter.repeat(9)}));
 
 /** `age`: what the earlier builds say about the failure of the first seed. Undefined: there was no time. */
-function night({fails = true, age, unknownCount = 0, accept = [], limits = {}, ended = 'time', state = NO_STATE}) {
+function night({
+  fails = true,
+  age,
+  unknownCount = 0,
+  excuse,
+  accept = [],
+  limits = {},
+  ended = 'time',
+  state = NO_STATE,
+}) {
   const past = {build: TONIGHT, earlier: [LAST], change: 'unknown', accepts: []};
   const spec = fakeSpec({past, seeds: {first: 1, last: 200}, limits: {timeMs: 60_000, ...limits}});
   const common = {out: '.', program: 'etcdsim', command: '', state, stateFolder: '.'};
   const results = new CampaignResults({...common, spec, failOn: 'regression', accepted: new AcceptedFailures(accept)});
   for (const [at, line] of [...fakeLines(spec, (seed) => (fails && seed === 1 ? STALE : undefined))].entries())
-    results.add(at > 0 && at <= unknownCount ? {...line, verdict: 'unknown', message: 'gave up'} : line);
+    results.add(
+      at > 0 && at <= unknownCount
+        ? {...line, verdict: 'unknown', message: 'gave up', findings: [{...STALE, excuse}]}
+        : line,
+    );
   const task = results.causes.take(60);
   if (task !== undefined) results.causes.finish(task, {kind: 'attribute', diagnosis: {certainty: 'unknown'}});
   for (const group of results.causes.found.causes) group.age = age;
@@ -30,6 +43,10 @@ test.each([
   [{age: {verdict: 'undecided', first: LAST}}, 'PASSED  no regression in 200 runs; 1 undecided: stale-read'],
   [{fails: false, unknownCount: 2}, 'PASSED  no regression in 200 runs; 2 runs without a verdict'],
   [{fails: false, unknownCount: 3}, 'UNDECIDED  3 runs have no verdict; repeat one with its command to see why'],
+  [
+    {fails: false, unknownCount: 3, excuse: 'lowered-limit'},
+    'PASSED  no regression in 200 runs; 3 runs without a verdict',
+  ],
   [
     {age: {verdict: 'regression', without: LAST}, limits: {stopAfter: 1}, ended: 'causes'},
     'FAILED  1 regression in 200 runs; stopped early by --stop-after 1',

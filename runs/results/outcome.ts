@@ -60,8 +60,9 @@ export function outcomeOf(
     return {outcome: 'not-enough'};
   if (tally.total('runCount') < (minRuns ?? 1)) return {outcome: 'not-enough'};
   const isLong = file.spec.limits.timeMs !== undefined && input.stateFolder !== undefined && !isReview(file.spec);
-  if (tally.total('unknownCount') > (isLong ? UNKNOWN_SHARE * tally.total('runCount') : 0))
-    return {outcome: 'undecided'};
+  // Correct code fails at a limit that is too small, and other runs have the real one.
+  const unknownCount = tally.total('unknownCount') - tally.atSmallLimitCount;
+  if (unknownCount > (isLong ? UNKNOWN_SHARE * tally.total('runCount') : 0)) return {outcome: 'undecided'};
   const inDoubt = entries.flatMap((one) => one.inDoubt).reduce((sum, {count}) => sum + count, 0);
   if (inDoubt > 0) {
     const runs = counted(inDoubt, 'failed run looks', 'failed runs look');

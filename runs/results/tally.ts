@@ -101,6 +101,8 @@ export class Tally {
   /** Those of them that are skipped for a mistake of ours, which must not pass for the usual lack of a binary or a flag. */
   readonly mistaken = new Set<string>();
   incomplete: IncompleteRuns | undefined;
+  /** The runs without a verdict that have only failed in a way that a lowered limit can explain. */
+  atSmallLimitCount = 0;
   private readonly warned = new Map<string, CountedWarning>();
   private readonly inTurns: ReadonlySet<string>;
   private readonly rows: ReadonlyMap<string, ScenarioTotals>;
@@ -162,6 +164,8 @@ export class Tally {
     }
     row[`${verdict}Count`]++;
     if (verdict === 'ok') return;
+    if (verdict === 'unknown' && line.findings?.some(({excuse}) => excuse === 'lowered-limit'))
+      this.atSmallLimitCount++;
     const finding = line.findings?.[0] ?? identityOf(line as Identity);
     this.keep({scenario, seed, finding, line, saved: details?.saved});
   }

@@ -96,3 +96,10 @@ test('most later runs vary the plan that has reached the change, and a continued
 test('without a time limit, no plan depends on the results of other runs', () => {
   expect(linesOf(new CampaignJobs(reviewOf(['other.changed']), {})).filter(({isVaried}) => isVaried)).toEqual([]);
 });
+
+test('every third run of the search lowers a limit of the change', () => {
+  const baseline = {changed: ['wal.changed'], largeLimits: [{name: 'wal:1048576', value: 2 ** 20}]};
+  const jobs = new CampaignJobs(fakeSpec({overrides: ON_BINARY, seeds: {first: 1}, baseline}), {});
+  const lowered = [1, 2, 3, 4, 5, 6].map((seed) => planOf('search', jobs.jobOf(searchOf(seed))).cluster.loweredLimits);
+  expect(lowered.map((one) => one?.['wal:1048576'] <= 16_384)).toEqual([false, true, false, false, true, false]);
+});

@@ -13,6 +13,7 @@ import {type Plan, releasesOf} from '../../scenarios/plan/plan.ts';
 import {missingIntermediary} from '../../scenarios/plan/setup-problem.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
 import {withIntermediaryStalls} from '../../scenarios/search/change-stalls.ts';
+import {type Limit, withLoweredLimit} from '../../scenarios/search/lowered-limits.ts';
 import type {Recipe} from '../../scenarios/search/recipe.ts';
 import {seedsThatReach} from '../baseline/change/rare-functions.ts';
 import type {Job} from '../jobs/job.ts';
@@ -29,6 +30,8 @@ import {ChangeAim} from './change-aim.ts';
 const SHARED_FOLDER = 'reached';
 /** One of so many runs about a change has a new plan, for the parts of it that nothing has reached yet. */
 const NEW_ONE_IN = 4;
+/** The others keep the limits of the change, because only a wrong answer counts at a small one. */
+const LOWERED_ONE_IN = 3;
 
 /** For any machine. */
 export function measuredJob(spec: CampaignSpec, run: RunKey, local: LocalFiles): Job {
@@ -49,6 +52,11 @@ const hasOwnMoves = ({overrides}: CampaignSpec): boolean =>
 
 const isAboutChange = (spec: CampaignSpec, run: RunKey): boolean =>
   (spec.baseline?.changed.length ?? 0) > 0 && isBeginning(spec, run);
+
+function limitsToLower(spec: CampaignSpec, run: RunKey): readonly Limit[] {
+  const isTurn = isAboutChange(spec, run) && roundOf(spec, run) % LOWERED_ONE_IN === 1;
+  return isTurn ? (spec.baseline?.largeLimits ?? []) : [];
+}
 
 /** The change may be in what triggers a listed bug, so its runs avoid nothing. */
 function avoidedBy(spec: CampaignSpec, run: RunKey): readonly string[] {
@@ -142,8 +150,13 @@ export class CampaignJobs {
     const known = variation ? {recipe: variation} : (this.reachingPlanOf(run) ?? this.storedPlanOf(run));
     const {plan, recipe}: KnownPlan = known ?? {recipe: this.newRecipeOf(run, job)};
     const isOfSeed = known === undefined && recipe?.seed === job.seed && recipe.through === undefined;
-    const drawn = plan ?? (isOfSeed ? undefined : this.planOf(must(recipe, 'it has no plan'), job));
-    return {...this.withPlan(job, run, drawn && this.withStalls(drawn, run)), recipe};
+    const limits = limitsToLower(spec, run);
+    if (isOfSeed && limits.length === 0) return {...job, recipe};
+    const drawn = this.withStalls(plan ?? this.planOf(must(recipe, 'it has no plan'), job), run);
+    return {
+      ...this.withPlan(job, run, limits.length === 0 ? drawn : withLoweredLimit(drawn, limits, job.seed)),
+      recipe,
+    };
   }
 
   private withPlan(job: Job, run: RunKey, plan: Plan | undefined): Job {

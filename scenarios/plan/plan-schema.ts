@@ -58,6 +58,12 @@ const cluster = z.strictObject({
     .describe(
       'only for --binary with symbols: global integers of Go to set before the start, such as {"mvcc.chanBufLen": 4}',
     ),
+  loweredLimits: z
+    .record(z.string().min(1).max(1_000), whole(1, 2_000_000_000_000))
+    .optional()
+    .describe(
+      'only for --binary: like `goVariables`, also for a constant by its package and value, such as {"rafthttp:52428800": 4096}; only wrong answers then fail the run',
+    ),
   readsEverySync: z
     .boolean()
     .optional()

@@ -41,6 +41,7 @@ import type {Plan} from './plan.ts';
 import {releasesOf} from './plan.ts';
 import {Run} from './run.ts';
 import {setupProblemOf} from './setup-problem.ts';
+import {withSmallLimits} from './small-limits.ts';
 import {tokenTtlOf} from './token-ttl.ts';
 
 /** How a run was started; its record says so. */
@@ -137,7 +138,7 @@ function runOn(port: SimulatedCluster, plan: Plan, options: RunOptions): RunOutc
   const record = mayExamine ? examined(judged, run, (phases) => playSimulated(phases, port, goesOn)) : judged;
   if (options.inspect === undefined) for (const {disk} of world.machines) disk.discard();
   else options.inspect(world);
-  return {record, trace: trace.lines, acts: port.acts, operator: run.operator};
+  return {record: withSmallLimits(record, plan), trace: trace.lines, acts: port.acts, operator: run.operator};
 }
 
 function begin(port: SimulatedCluster, plan: Plan, options: RunOptions) {
@@ -228,7 +229,7 @@ function simulatedClusterOf(
       ...(powerCutLoses && {losesAtPowerCut: (path) => powerCutLoses.includes(roleOf(path))}),
     },
     walSegmentBytes: cluster.walSegmentBytes,
-    goVariables: cluster.goVariables,
+    goVariables: {...cluster.goVariables, ...cluster.loweredLimits},
     // Stored records of other plans must keep their digests.
     savesWakeUps: experiments !== undefined,
     readsEverySync: cluster.readsEverySync,
@@ -291,7 +292,9 @@ export function recordOf(run: Run, plan: Plan, {seed, plant, overrides = []}: Ru
     tokenTtlUs: tokenTtlOf(plan),
   });
   const {findings, accepted} = withoutAccepted(found, plan.accept);
-  if (findings.length > 0 && port.recorder.obstacle !== undefined) throw port.recorder.obstacle;
+  // At a lowered limit, etcd can reject flags that are fine.
+  const obstacle = plan.cluster.loweredLimits === undefined ? port.recorder.obstacle : undefined;
+  if (findings.length > 0 && obstacle !== undefined) throw obstacle;
   const [{name: member}] = members.everyone as [Member];
   const notes = accepted.map((text) => ({kind: 'note', atUs: port.nowUs(), member, text}) as const);
   return {

@@ -31,6 +31,13 @@ function run(release, faults, cluster = {}) {
   return runStored(plan, {seed: 1, engine});
 }
 
+// etcd: maxElectionMs, above which it rejects --election-timeout.
+test.runIf(hasAll && process.arch === 'x64')('an exit at a lowered constant is no verdict about etcd', () => {
+  const {verdict, findings} = run('3.7.5', [], {loweredLimits: {'embed:50000': 16}});
+  expect([verdict, findings[0].excuse]).toEqual(['unknown', 'lowered-limit']);
+  expect(findings[0].message).toContain('the limit embed:50000 was lowered to 16');
+});
+
 describe.runIf(hasAll)('stalls', () => {
   test.each(['3.4.23', '3.5.16', '3.7.5'])('%s passes with many stalls, which are one note', (release) => {
     const {verdict, differences = [], timeline} = run(release, [LOCKS]);

@@ -36,8 +36,9 @@ export function withIntermediaryStalls(plan: Plan, lines: readonly string[], see
   return validPlan({...plan, faults: [stalls, ...others]}, parsePlan);
 }
 
-/** For a plan that is kept: its lines mean nothing in the next build, and it must not grow with each night. */
-export function withoutChangeStalls(plan: Plan): Plan {
+/** For a plan that is kept: its lines and limits mean nothing in the next build, and it must not grow with each night. */
+export function withoutAimAtChange({cluster: {loweredLimits: _, ...cluster}, ...rest}: Plan): Plan {
+  const plan = {...rest, cluster};
   const [first, ...faults] = plan.faults;
   return first?.kind === 'stalls' && first.at === 'lines' ? {...plan, faults} : plan;
 }

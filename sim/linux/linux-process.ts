@@ -232,9 +232,9 @@ class SupervisedProcess implements Supervision {
       this.mailbox = new Mailbox(this.memory.clockPage);
       this.tracee.copies = this.mailbox;
     }
-    if (spec.integers !== undefined) setIntegers(this.tracee, spec.path, spec.integers);
     if (spec.coverage !== undefined) this.loadBreakpoints();
     // After the breakpoints of coverage, which are written together with the code between them.
+    if (spec.integers !== undefined) setIntegers(this.tracee, spec.path, spec.integers);
     change(this.tracee, HOST.runtime.hideHost(starting(spec, isPatched)));
     this.runtimeTraps = [
       spec.guardsSelects === true ? guardSelects(this) : undefined,

@@ -14,7 +14,7 @@ import {FAILPOINT_NAMES} from '../../../server-core/release/failpoints.ts';
 import {versionOf} from '../../../server-core/release/release.ts';
 import {LISTENER_FLAGS, LISTENER_PORTS} from '../../../server-core/server/listeners.ts';
 import {framesOf, tableOf} from '../../../sim/linux/executable/go-table.ts';
-import {integersOf} from '../../../sim/linux/executable/go-variables.ts';
+import {placesOfInteger} from '../../../sim/linux/executable/go-variables.ts';
 import {unrecognisedParts} from '../../../sim/linux/go-runtime/go-support.ts';
 import {type LinuxProcess, ProgramExited, startLinuxProcess} from '../../../sim/linux/linux-process.ts';
 import type {LinuxSpec} from '../../../sim/linux/supervision.ts';
@@ -213,7 +213,7 @@ export class BinaryProgram implements MemberProgram {
     const names = Object.keys(options.goVariables ?? {});
     if (names.length === 0 || noted.has(path)) return;
     noted.add(path);
-    const set = names.filter((name) => integersOf(path).has(name));
+    const set = names.filter((name) => placesOfInteger(path, name).length > 0);
     const missing = names.filter((name) => !set.includes(name));
     cluster.historyOf(member).recorder.event(noteOf(cluster.nowUs(), member, {kind: 'go-variables', set, missing}));
   }

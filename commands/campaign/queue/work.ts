@@ -15,7 +15,7 @@ import {NotedDecisions} from '../../../runs/results/branches.ts';
 import {CampaignJobs} from '../../../runs/schedule/campaign-jobs.ts';
 import type {RunKey} from '../../../runs/spec.ts';
 import {planOf} from '../../../scenarios/run-scenario.ts';
-import {withoutChangeStalls} from '../../../scenarios/search/change-stalls.ts';
+import {withoutAimAtChange} from '../../../scenarios/search/change-stalls.ts';
 
 export interface WorkOptions extends BlocksOptions {
   readonly local: LocalFiles;
@@ -53,7 +53,7 @@ export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, optio
     const recipe = isKept || isVaried || result.line.calls !== undefined ? job.recipe : undefined;
     const line = {
       ...result.line,
-      ...(isKept && {plan: withoutChangeStalls(planOf(run.scenario, job))}),
+      ...(isKept && {plan: withoutAimAtChange(planOf(run.scenario, job))}),
       ...(deepened.length > 0 && {deepened}),
       ...(isVaried && {isVaried}),
       ...(recipe && {recipe}),

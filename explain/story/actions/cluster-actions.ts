@@ -66,9 +66,9 @@ export function clusterLines(record: RunRecord, {starts}: Transcript, plan: Plan
 }
 
 /** Those that are no flags. With 0, the shrinker has only taken chance out of the run. */
-function settingsOf({world, cluster: {walSegmentBytes, bootstrap, goVariables = {}}}: Plan): string[] {
+function settingsOf({world, cluster: {walSegmentBytes, bootstrap, goVariables, loweredLimits}}: Plan): string[] {
   const usual: Readonly<Record<string, unknown>> = {...DEFAULTS.world, ...DEFAULTS.cluster, bootstrap: 'static'};
-  return Object.entries({...world, walSegmentBytes, bootstrap, ...goVariables})
+  return Object.entries({...world, walSegmentBytes, bootstrap, ...goVariables, ...loweredLimits})
     .filter(([name, value]) => usual[name] !== value && name !== 'powerCutLoses' && !(name in world && value === 0))
     .map(([name, value]) => `${name}=${value}`);
 }

@@ -86,7 +86,7 @@ export function changeOf(
   const placed = diff && placeIn(diff, [locateBuild(build), locateBuild(baseline)], differing);
   const inDriver = diff && placeIn(diff, [driverPathOf(build), driverPathOf(baseline)], differing);
   const driverLines = inDriver?.lines ?? [];
-  const {lines = [], warnings: own = ['The table of lines in the binary cannot be read.']} = placed ?? {};
+  const {lines = [], limits = [], warnings: own = ['The table of lines in the binary cannot be read.']} = placed ?? {};
   // The binary need not have any code of a change in the client.
   const warnings = lines.length === 0 && driverLines.length > 0 ? (inDriver?.warnings ?? []) : own;
   const functions = [...(placed?.functions ?? []), ...(inDriver?.functions ?? [])];
@@ -102,6 +102,7 @@ export function changeOf(
   const change = {
     changed,
     ...(first.size > 0 && rest.length > 0 ? {movedCount: rest.length} : {}),
+    ...(limits.length > 0 && {largeLimits: limits}),
     ...(diff === undefined
       ? {}
       : {diff: {sha256: build.sha256, lines, warnings: [...warnings, ...doubts], ...ofDriver}}),

@@ -1,9 +1,12 @@
 // runs/baseline/change/changed-lines.ts: the lines of a diff that have code in a binary, and the addresses of that code.
+
 import {groupBy} from '../../../base/group-by.ts';
+import type {Limit} from '../../../scenarios/search/lowered-limits.ts';
 import {GoLines, type LineCode} from '../../../sim/linux/executable/go-lines.ts';
 import type {GoTable} from '../../../sim/linux/executable/go-table.ts';
 import type {ChangedLine} from './change.ts';
 import {withBranches} from './changed-branches.ts';
+import {limitsAt} from './changed-limits.ts';
 import type {Edit, FileDiff, FileSide} from './source-diff.ts';
 import {misplacedLine, recordedFiles} from './source-files.ts';
 
@@ -11,6 +14,7 @@ export interface PlacedDiff {
   readonly lines: ChangedLine[];
   /** The functions that have those lines, or into which they were inlined. */
   readonly functions: string[];
+  readonly limits: Limit[];
   /** Sentences about the parts of the diff that are left out although they have code. */
   readonly warnings: string[];
 }
@@ -116,5 +120,5 @@ export function placeDiff(
     warnings.push(
       `The binary has no code from any Go file of the diff: ${someOf(now.absent)}. Its paths must begin at the root of the repository.`,
     );
-  return {lines, functions: [...functions], warnings};
+  return {lines, functions: [...functions], limits: limitsAt(lines, tables.after), warnings};
 }

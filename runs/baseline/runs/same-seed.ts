@@ -51,12 +51,14 @@ export async function onBaselineToo(
   const problems = problemsOf(record);
   const isInShare =
     executesChange && choice.oneIn > 0 && hashText(`${record.scenario} ${record.seed}`) % choice.oneIn === 0;
-  if (problems.length === 0 && !(isInShare && record.verdict === 'ok')) return undefined;
+  // What a small limit drops or rejects is no change of behaviour.
+  const showsEffect = !record.leftOut?.some(({name}) => name === 'model-at-small-limit');
+  if (problems.length === 0 && !(isInShare && showsEffect && record.verdict === 'ok')) return undefined;
   try {
     const runs = new PairedRuns(record, choice);
     const pair: Pair = [own, wholeRun(await runs.onBaseline())];
     if (pair.every((run) => hasFailedAtStart(run.record))) return 'both-fail-at-start';
-    const effect = passesOtherwise(record) ? await effectOf(pair, runs) : undefined;
+    const effect = showsEffect && passesOtherwise(record) ? await effectOf(pair, runs) : undefined;
     const difference = effect === undefined ? differenceOf(viewsOf(pair)) : effect.difference;
     return {
       ...(problems.length > 0 && verdictsOf(pair)),

@@ -1,7 +1,8 @@
-// sim/linux/executable/go-variables.ts: the global integers of a Go program that can be set before its first instruction.
+// sim/linux/executable/go-variables.ts: the global integers and the constants of a Go program that can be set before its first instruction.
 
 import {get64, words} from '../calls/abi.ts';
 import type {Tracee} from '../tracing/tracee.ts';
+import {type IntegerPlace, placesOfConstant} from './go-constants.ts';
 import {type GoTable, shortName, tableOf} from './go-table.ts';
 
 /** Offsets in a symbol of an ELF file. */
@@ -34,18 +35,29 @@ function read({file}: GoTable): ReadonlyMap<string, number> {
 }
 
 /** Their addresses, by names such as `wal.SegmentSizeBytes`. A stripped program has none. */
-export function integersOf(path: string): ReadonlyMap<string, number> {
-  const table = tableOf(path);
-  if (table === undefined) return new Map();
+export function integersIn(table: GoTable): ReadonlyMap<string, number> {
   const found = known.get(table) ?? read(table);
   known.set(table, found);
   return found;
 }
 
+export function integersOf(path: string): ReadonlyMap<string, number> {
+  const table = tableOf(path);
+  return table === undefined ? new Map() : integersIn(table);
+}
+
+/** `name`: of a variable, or of a constant as in go-constants.ts. Empty: the program does not have it. */
+export function placesOfInteger(path: string, name: string): readonly IntegerPlace[] {
+  const table = tableOf(path);
+  if (table === undefined) return [];
+  const address = integersIn(table).get(name);
+  return address === undefined ? placesOfConstant(table, name) : [{address, bytes: INTEGER_BYTES, sign: 1}];
+}
+
 /** For a process that has not begun. Names that the program does not have are skipped. */
 export function setIntegers(tracee: Tracee, path: string, values: Readonly<Record<string, number>>): void {
   for (const [name, value] of Object.entries(values)) {
-    const address = integersOf(path).get(name);
-    if (address !== undefined) tracee.poke(address, words(value));
+    for (const {address, bytes, sign} of placesOfInteger(path, name))
+      tracee.writeCode(address, words(sign * value).subarray(0, bytes));
   }
 }

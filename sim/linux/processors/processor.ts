@@ -137,6 +137,15 @@ export interface Instruction {
 /** `unknown`: the function returns, or calls another one, with rax as the call has left it. */
 export type ResultUse = 'used' | 'unused' | 'unknown';
 
+/** A number in an instruction. */
+export interface Constant {
+  /** The offset of its own bytes in the code. */
+  readonly at: number;
+  readonly bytes: number;
+  readonly value: number;
+  readonly isCompared: boolean;
+}
+
 /** `code` is that of one function of Go. */
 export interface DataFlow {
   /**
@@ -147,6 +156,8 @@ export interface DataFlow {
   /** It saves or restores a register. Its line is that of any statement that uses the value. */
   isSpill(code: Buffer, instruction: Instruction): boolean;
   useOfResults(code: Buffer, call: Instruction): ResultUse;
+  /** Those of at least four bytes, without the sizes of the stack. */
+  constantsIn(code: Code): Constant[];
 }
 
 /** What an instruction does, whatever the layout of its data is. */

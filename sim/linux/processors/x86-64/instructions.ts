@@ -14,6 +14,8 @@ export interface Decoded extends Instruction {
   /** What the ModRM byte names. `global`: memory, relative to the instruction pointer. */
   readonly operand?: 'register' | 'memory' | 'global' | undefined;
   readonly immediate?: number | undefined;
+  /** It ends the instruction. */
+  readonly immediateBytes?: number;
 }
 
 // What follows each opcode. m: a ModRM operand. b, w: 1 or 2 bytes. z: 2 or 4 bytes. v: 2, 4 or 8 bytes. B, Z: an
@@ -108,7 +110,21 @@ export function instructionAt(code: Buffer, at: number): Decoded | undefined {
   const readsGlobal = opcode === LOAD && operand === 'global';
   const isAtomic = code[at] === LOCK_PREFIX || (EXCHANGES.includes(opcode) && operand !== 'register');
   const constant = opcode >> 3 === SET_REGISTER >> 3 ? immediate : undefined;
-  return {at, end, kind, opcode, extension, operand, register, immediate, constant, target, readsGlobal, isAtomic};
+  return {
+    at,
+    end,
+    kind,
+    opcode,
+    extension,
+    operand,
+    register,
+    immediate,
+    immediateBytes: bytes,
+    constant,
+    target,
+    readsGlobal,
+    isAtomic,
+  };
 }
 
 /** Undefined: an instruction is not known, or a branch does not lead to the start of one. */

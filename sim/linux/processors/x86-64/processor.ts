@@ -1,9 +1,11 @@
 // sim/linux/processors/x86-64/processor.ts: the processors of Intel and AMD.
+
 import type {Processor} from '../processor.ts';
 import {ABI, BREAKPOINT, SYSTEM_CALL_CODE} from './abi.ts';
 import {callDetours, hasAllDetours} from './call-detours.ts';
 import {CLOCK_GETTIME} from './clock-code.ts';
 import {isSpill, jumpsUnlessNil} from './conditions.ts';
+import {constantsIn} from './constants.ts';
 import {counterReaderIn, hideCounter} from './counter.ts';
 import {DEBUGGING} from './debugging.ts';
 import {stallPointOf} from './goroutine-stall.ts';
@@ -28,7 +30,7 @@ export const X86_64: Processor = {
   layout: LAYOUT,
   registers: REGISTERS,
   code: {
-    dataFlow: {jumpsUnlessNil, isSpill, useOfResults},
+    dataFlow: {jumpsUnlessNil, isSpill, useOfResults, constantsIn},
     breakpoint: Uint8Array.of(BREAKPOINT),
     systemCall: SYSTEM_CALL_CODE,
     padding: BREAKPOINT,

@@ -1,0 +1,41 @@
+// scenarios/plan/small-limits.ts: judges a run in which a limit of the binary was lowered. At a limit, correct code may reject,
+// drop or give up, and a small one makes that happen in a run that should succeed. But no limit excuses a wrong answer.
+import {checkNamed} from '../../history/findings/checks.ts';
+import {excused} from '../../history/findings/excuse.ts';
+import type {Finding} from '../../history/findings/finding.ts';
+import {isDifference} from '../../history/findings/independent.ts';
+import {severityOf} from '../../history/findings/severity.ts';
+import {leftOutOf} from '../../history/left-out.ts';
+import {notesAbout} from '../../history/notes.ts';
+import type {RunRecord} from '../../history/run-record.ts';
+import {verdictOf} from '../../history/verdict.ts';
+import type {Plan} from './plan.ts';
+
+/** From this value on, a lowered limit is a time. No size is lowered to so much. */
+export const LOWERED_WAIT_NS_MIN = 200e6;
+
+/** Leases and tokens keep their promises by waiting. */
+const TIMED_TOPICS: readonly string[] = ['lease', 'auth'];
+
+function isWrongAtAnySize(finding: Finding, isWaitLowered: boolean): boolean {
+  const isTimed = isWaitLowered && TIMED_TOPICS.includes(checkNamed(finding.check).topic);
+  return ['security', 'data'].includes(severityOf(finding)) && !isTimed;
+}
+
+export function withSmallLimits(record: RunRecord, {cluster: {loweredLimits = {}}}: Plan): RunRecord {
+  const set = notesAbout(record.timeline, 'go-variables').flatMap(({about}) => about.set);
+  const lowered = Object.entries(loweredLimits).filter(([name]) => set.includes(name));
+  if (lowered.length === 0) return record;
+  const description = lowered.map(([name, value]) => `the limit ${name} was lowered to ${value}`).join(', and ');
+  const isWaitLowered = lowered.some(([, value]) => value >= LOWERED_WAIT_NS_MIN);
+  const findings = record.findings
+    .filter((one) => !isDifference(one))
+    .map((one) =>
+      one.kind === 'violation' && !isWrongAtAnySize(one, isWaitLowered)
+        ? excused(one, {name: 'lowered-limit', description})
+        : {...one, message: `${one.message}; ${description}`},
+    );
+  const {differences: _, leftOut = [], ...rest} = record;
+  const names = leftOut.map(({name}) => name);
+  return {...rest, findings, verdict: verdictOf(findings), leftOut: leftOutOf([...names, 'model-at-small-limit'])};
+}
