@@ -105,3 +105,16 @@ test.each([
   const fixes = fixableBugsIn([release]).filter((id) => id !== bug);
   expect(runPlan(plan, {seed: 1, fixes}).record.findings[0]?.message).toContain(text);
 });
+
+test('an audit ends with the parts that can also follow a run, and reports them as its own findings', () => {
+  const {findings} = runPlan(planWith('members', {memberCount: 3}), {seed: 1, plant: 'stale-read'}).record;
+  expect(findings).toContainEqual(
+    expect.objectContaining({rule: 'audit-forbidden', expectation: 'answered-without-quorum: a linearizable Range'}),
+  );
+});
+
+test('those parts leave nothing that a later audit would not expect', () => {
+  const steps = ['locks', 'watches', 'leases', 'keys'].map((part) => ({kind: 'audit', part, rounds: 1}));
+  const plan = planWith('locks', {}, {steps: [{kind: 'wait-healthy'}, ...steps]});
+  expect(runPlan(plan, {seed: 1}).record.findings).toEqual([]);
+});

@@ -111,8 +111,13 @@ export class RecordedClient extends Client {
     else if (result.effect === 'unknown') this.recorder.root ??= {name, password};
   }
 
-  override *openStream(method: Method, requiresLeader: boolean, context: CallContext): Fiber<ClientStream | RpcError> {
-    const stream = yield* super.openStream(method, requiresLeader, context);
+  override *openStream(
+    method: Method,
+    requiresLeader: boolean,
+    context: CallContext,
+    windowBytes?: number,
+  ): Fiber<ClientStream | RpcError> {
+    const stream = yield* super.openStream(method, requiresLeader, context, windowBytes);
     if (method !== '/etcdserverpb.Lease/LeaseKeepAlive' || !(stream instanceof ClientStream)) return stream;
     stream.observer = new RecordedRenewals(this.recorder, memberAt(stream.address));
     return stream;

@@ -3,7 +3,7 @@
 // Members restart between the rounds of an audit, or miss one: what they read from disk or get from the leader must give the same results.
 
 import type {Env} from '../../base/env/env.ts';
-import type {Fiber, Waitable} from '../../base/env/fiber.ts';
+import type {Fiber, FiberHandle, Waitable} from '../../base/env/fiber.ts';
 import {Deadline, select, sleepUs, until} from '../../base/env/fiber.ts';
 import type {Random} from '../../base/random.ts';
 import {rpcNameOf} from '../../base/rpcs.ts';
@@ -15,10 +15,14 @@ import {loggedFields} from '../../cluster/evidence/auth-calls.ts';
 import {RecordedClient} from '../../cluster/evidence/recorded-client.ts';
 import {callOf, outcomeOf} from '../../cluster/evidence/translate.ts';
 import type {OperatedCluster} from '../../cluster/operator/audit-step.ts';
+import type {StartSpec} from '../../cluster/port.ts';
 import {clientAddress, curl} from '../../cluster/protocol/etcdctl/commands.ts';
+import {settingsOfMember} from '../../cluster/setup/member-settings.ts';
 import {AUDIT_SYNC_KEY, type AuditSettings, requestTimeoutUsOf} from '../../cluster/setup/steps/audit-settings.ts';
 import type {Step} from '../../cluster/setup/steps/steps.ts';
+import type {Waits} from '../../cluster/setup/waits.ts';
 import {describeRequest} from '../../history/findings/describe-operation.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import {show} from '../../history/findings/rules/audit.ts';
 import {describeStepFailure, subjectOf} from '../../history/findings/step-failure.ts';
 import type {KvRequest, KvResponse} from '../../history/operation.ts';
@@ -31,6 +35,7 @@ import type {StatusResponse} from '../../server-core/etcdserverpb/maintenance-me
 import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
 import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';
 import {ERR_USER_EMPTY} from '../../server-core/rpctypes/errors.ts';
+import type {ServerConfigInput} from '../../server-core/server/config.ts';
 import {
   type Expected,
   expectBetween,
@@ -42,6 +47,7 @@ import {
   wrongResult,
 } from './expect.ts';
 import type {Parts} from './parts.ts';
+import {callOrStream} from './streamed-call.ts';
 
 /** What receive() returns when a stream ends without an error. */
 export const ENDED = 'the stream has ended';
@@ -54,9 +60,16 @@ export const METHODS = Object.fromEntries(
   Object.keys(RPCS).map((method) => [method.split('.').at(-1), method]),
 ) as Record<Rpc, Method>;
 
+export const callTo = (rpc: Rpc, fields: object = {}): Call => ({
+  method: METHODS[rpc],
+  request: RPCS[METHODS[rpc]].request.make(fields),
+});
+
 /** The cluster of an audit. */
 export interface AuditedCluster extends OperatedCluster {
   readonly settings: AuditSettings;
+  readonly waits: Waits;
+  readonly specOf: (member: string) => Pick<StartSpec, 'release' | 'flags'>;
   readonly transcript: Transcript | undefined;
 }
 
@@ -76,6 +89,8 @@ const TIMEOUT_US = 10 * SECOND_US;
 const ELECTIONS_MAX = 20;
 const PUTS_MAX = 100;
 const LOOKS = 10;
+/** Between two looks at something that may take the whole patience. */
+export const RETRY_US = 200_000;
 
 /** Who sends a request, and to whom. */
 export interface Route {
@@ -86,6 +101,8 @@ export interface Route {
 
 /** Sends the requests of an audit. They are part of the history, so the checks of all runs judge the keys and values in the responses. */
 export class Auditor {
+  /** The cluster has been through a random history. See AuditorAfterRun. */
+  readonly followsRun: boolean = false;
   readonly env: Env;
   /** Two views of one object: it draws, and keeps the draws of each part together. */
   readonly random: Random;
@@ -127,6 +144,27 @@ export class Auditor {
     return this.random.below(count) === 0;
   }
 
+  /** The voter that a part is about. After a run, the plan names one for each role. */
+  memberFor(_role: 'member' | 'alone'): string {
+    return this.random.pick(this.cluster.running());
+  }
+
+  /** What the command line of this member sets. */
+  flagsOf(member: string): Partial<ServerConfigInput> {
+    const {release, flags} = this.cluster.specOf(member);
+    return settingsOfMember(release, flags);
+  }
+
+  /** For a rule of the checks of processes. An audit ends with its first finding, which the check `audit` has on every engine. */
+  report({rule, detail, message, member}: Finding): void {
+    throw forbidden(detail === undefined ? rule : `${rule}: ${detail}`, message, member === undefined ? {} : {member});
+  }
+
+  /** The part goes on after these requests, also if a run has left a cluster that rejects them. */
+  ifPossible(requests: Fiber<unknown>): Fiber<unknown> {
+    return requests;
+  }
+
   /** Executes `count` actions, drawn by their weights. */
   *draw(count: number, actions: readonly (readonly [weight: number, () => Fiber<unknown>])[]): Fiber<void> {
     const items = actions.map(([weight, item]) => ({weight, item}));
@@ -136,20 +174,27 @@ export class Auditor {
 
   /** Runs requests while the audit continues. The result waits for their end, and throws their WrongResult. */
   beside(requests: Fiber<unknown>): () => Fiber<void> {
+    return this.start(requests).awaited;
+  }
+
+  /** As beside(), for requests that may have to be cancelled. */
+  start(requests: Fiber<unknown>): {readonly fiber: FiberHandle<void>; readonly awaited: () => Fiber<void>} {
     let wrong: WrongResult | undefined;
+    const possible = this.ifPossible(requests);
     const guarded = function* (): Fiber<void> {
       try {
-        yield* requests;
+        yield* possible;
       } catch (error) {
         if (!(error instanceof WrongResult)) throw error;
         wrong = error;
       }
     };
-    const {ended} = this.env.spawn('requests', guarded());
-    return function* () {
-      yield* until(ended);
+    const fiber = this.env.spawn('requests', guarded());
+    const awaited = function* (): Fiber<void> {
+      yield* until(fiber.ended);
       if (wrong !== undefined) throw wrong;
     };
+    return {fiber, awaited};
   }
 
   /** An audit judges a response as soon as it has it. So a wrong result at this moment is one of this RPC. */
@@ -159,10 +204,14 @@ export class Auditor {
 
   /** Makes a call that must have the expected result. Returns the response; undefined: an expected error. */
   *call<T>(rpc: Rpc, fields: object, expected: Expected, route: Route = {}): Fiber<T | undefined> {
-    const method = METHODS[rpc];
     const what = `a request (${rpc} ${show(loggedFields(fields))})`;
-    const result = yield* this.send(rpc, what, {method, request: RPCS[method].request.make(fields)}, expected, route);
+    const result = yield* this.send(rpc, what, callTo(rpc, fields), expected, route);
     return result.kind === 'ok' ? (result.response as T) : undefined;
+  }
+
+  /** Makes a call once, whatever its result is. */
+  attempt(call: Call, route: Route): Fiber<CallResult> {
+    return callOrStream(this.clientOf(route), {...call, isRepeatable: false});
   }
 
   /** Makes a call that must succeed. */
@@ -391,9 +440,9 @@ export class Auditor {
     return `${member} answers reads with "${result.message}"`;
   }
 
-  private *send(id: string, what: string, call: Call, expected: Expected, route: Route): Fiber<CallResult> {
+  protected *send(id: string, what: string, call: Call, expected: Expected, route: Route): Fiber<CallResult> {
     const sentUs = this.nowUs;
-    const result = yield* this.clientOf(route).call({...call, isRepeatable: false});
+    const result = yield* this.attempt(call, route);
     this.durationsUs.push(this.nowUs - sentUs);
     this.lastAnswer = {method: call.method, atUs: this.nowUs};
     if (result.kind === 'ok') this.checkTerm(result.response);
@@ -407,7 +456,7 @@ export class Auditor {
     expectEqual('stable-term', 'the term in a cluster without faults', header?.raftTerm || this.term, this.term);
   }
 
-  private clientOf({token, member = this.random.pick(this.cluster.running())}: Route): Client {
+  protected clientOf({token, member = this.random.pick(this.cluster.running())}: Route): Client {
     const options = {...this.optionsOf(member), ...(token === undefined ? {} : {token})};
     const make = () => new RecordedClient(this.env, options, this.cluster.recorder, this.number);
     return this.connect(`${member} ${token}`, make);

@@ -51,10 +51,16 @@ export function expectBetween(id: string, what: string, got: number, min: number
   if (!(got >= min && got <= max)) throw wrongResult(id, 'audit-out-of-bounds', {what, got, min, max});
 }
 
-/** Throws WrongResult unless the result is expected. `error`: undefined if the request succeeded. Each expected result is an expectation of its own. */
+const listOf = (expected: Expected): readonly string[] => (typeof expected === 'string' ? [expected] : expected);
+
+/** `error`: undefined if the request succeeded. */
+export const isExpected = (error: string | undefined, expected: Expected): boolean =>
+  listOf(expected).some((one) => (one === OK ? error === undefined : error?.includes(one)));
+
+/** Throws WrongResult unless the result is expected. Each expected result is an expectation of its own. */
 export function expectResult(id: string, what: string, error: string | undefined, expected: Expected): void {
-  const results = typeof expected === 'string' ? [expected] : expected;
-  if (results.some((one) => (one === OK ? error === undefined : error?.includes(one)))) return;
+  if (isExpected(error, expected)) return;
+  const results = listOf(expected);
   const facts = {what, error, expected: results.map((one) => (one === OK ? undefined : one))};
   throw wrongResult(`${id}: ${results.join(' | ')}`, 'audit-wrong-result', facts);
 }

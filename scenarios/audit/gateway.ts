@@ -2,26 +2,29 @@
 // etcd documentation: "Why gRPC gateway"; the paths are those of rpc.proto, and the statuses those of google.rpc.Code.
 
 import {must} from '../../base/assert.ts';
-import type {Fiber} from '../../base/env/fiber.ts';
+import {after, type Fiber, select} from '../../base/env/fiber.ts';
 import {loggedFields} from '../../cluster/evidence/auth-calls.ts';
 import {recordCall} from '../../cluster/evidence/record-call.ts';
 import {callOf} from '../../cluster/evidence/translate.ts';
-import {clientAddress} from '../../cluster/protocol/etcdctl/commands.ts';
+import {clientAddress, connectTo} from '../../cluster/protocol/etcdctl/commands.ts';
 import {TOKEN_OWNER} from '../../history/call-log.ts';
+import {finding} from '../../history/findings/finding.ts';
 import {show} from '../../history/findings/rules/audit.ts';
 import type {KvRequest} from '../../history/operation.ts';
+import type {HttpHead} from '../../server-core/api/payloads.ts';
 import {effectOf} from '../../server-core/client/effects.ts';
 import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
 import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';
+import {isServed} from '../../server-core/etcdserverpb/served.ts';
 import {gatewayAnswersOf} from '../../server-core/gateway/exchange.ts';
-import {routeTo} from '../../server-core/gateway/routes.ts';
+import {prefixesOf, routeOf, routeTo} from '../../server-core/gateway/routes.ts';
 import {messageJson} from '../../server-core/gateway/write-json.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {HTTP_CHANGES} from '../../server-core/release/ledger/http.ts';
 import type {GrpcCode} from '../../server-core/rpctypes/code.ts';
 import {type Auditor, ENDED, METHODS, type Route, type Rpc} from './auditor.ts';
 import {type Expected, expectEqual, expectResult, forbidden, OK} from './expect.ts';
-import {type Arriving, requestOf} from './http-response.ts';
+import {type Arriving, NOT_FOUND, requestOf} from './http-response.ts';
 
 /** Not taken from the server, so that a wrong route there is found. */
 const PATHS = {
@@ -161,3 +164,42 @@ const rpcOf = (method: Method): GatewayRpc =>
     (Object.keys(PATHS) as GatewayRpc[]).find((rpc) => METHODS[rpc] === method),
     'the audit has the path',
   );
+
+const ONE_OF_EACH_SERVICE: readonly GatewayRpc[] = [
+  'KV/Range',
+  'Watch/Watch',
+  'Lease/LeaseGrant',
+  'Cluster/MemberList',
+  'Maintenance/Status',
+  'Auth/RoleList',
+  'Lock/Lock',
+  'Election/Leader',
+];
+/** A route that exists rejects it, and so nothing is executed. */
+const NO_JSON = '?';
+/** A missing route is answered at once, and a stream may never be. */
+const SILENCE_US = 300_000;
+
+function* isMissing({env, cluster}: Auditor, member: string, target: string): Fiber<boolean> {
+  const endpoint = yield* connectTo(env, member, after(env.clock, cluster.waits.patienceUs));
+  const stream = endpoint.openHttp({method: 'POST', target, headers: {}, body: NO_JSON});
+  const next = stream && (yield* select(env, {head: stream.receive, late: after(env.clock, SILENCE_US)}));
+  endpoint.close();
+  const head = next?.kind === 'head' && next.value.kind === 'message' ? (next.value.message as HttpHead) : undefined;
+  return head?.status === NOT_FOUND;
+}
+
+/** The gateway has a route for each service. Clients of gRPC never notice if the start has left one out. */
+export function* auditRoutes(auditor: Auditor): Fiber<void> {
+  const member = auditor.memberFor('member');
+  if (auditor.flagsOf(member).enableGrpcGateway === false) return;
+  const {release} = auditor.cluster.specOf(member);
+  const switches = switchesOf(HTTP_CHANGES, release);
+  const [prefix] = prefixesOf(switches);
+  for (const rpc of ONE_OF_EACH_SERVICE) {
+    if (routeOf(switches, PATHS[rpc]) === undefined || !isServed(release, METHODS[rpc])) continue;
+    const path = prefix + PATHS[rpc];
+    if (yield* isMissing(auditor, member, path))
+      return auditor.report(finding('route-fails', {member, path, status: NOT_FOUND}));
+  }
+}

@@ -21,9 +21,7 @@ import {
   ERR_UNHEALTHY,
 } from '../../server-core/rpctypes/errors.ts';
 import type {Audit, Auditor, Rpc} from './auditor.ts';
-import {auditDowngradeJob} from './downgrade-job.ts';
 import {type Expected, expectEqual, expectResult, forbidden, OK} from './expect.ts';
-import {auditLoneMember} from './lone-member.ts';
 
 type Listed = MembersResponse['members'][number];
 
@@ -91,12 +89,7 @@ export class MemberAudit implements Audit {
 
   *finish(): Fiber<void> {
     for (const {id} of this.members.filter((member) => !hasStarted(member))) yield* this.remove(id);
-    const {auditor} = this;
-    yield* auditor.parts.each({
-      'busy leader': () => this.askBusyLeader(),
-      alone: () => auditLoneMember(auditor),
-      downgrade: () => auditDowngradeJob(auditor),
-    });
+    yield* this.auditor.parts.optional('busy leader', () => this.askBusyLeader());
   }
 
   private *begin(): Fiber<void> {

@@ -1,14 +1,19 @@
 // scenarios/audit/probes.ts: what /health, /livez and /readyz must answer in a state of the cluster. Kubernetes restarts a member for the wrong
 // answer of one, and load balancers follow the others. etcd documentation: "Monitoring etcd", "Health Check".
 
-import type {Fiber} from '../../base/env/fiber.ts';
+import {after, type Fiber} from '../../base/env/fiber.ts';
+import {CLIENT_PORT} from '../../cluster/control/members/member-program.ts';
+import {curl} from '../../cluster/protocol/etcdctl/commands.ts';
 import {requestTimeoutUsOf} from '../../cluster/setup/steps/audit-settings.ts';
+import {finding} from '../../history/findings/finding.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {HTTP_CHANGES} from '../../server-core/release/ledger/http.ts';
+import {isSince} from '../../server-core/release/release.ts';
 import {LISTENER_PORTS} from '../../server-core/server/listeners.ts';
-import type {Auditor} from './auditor.ts';
+import {type Auditor, RETRY_US} from './auditor.ts';
+import type {AuditorAfterRun} from './auditor-after-run.ts';
 import {expectEqual} from './expect.ts';
-import {jsonOf, pageOf} from './http-response.ts';
+import {awaitPage, jsonOf, NOT_FOUND, pageOf} from './http-response.ts';
 
 export type AlarmName = 'NOSPACE' | 'CORRUPT';
 
@@ -17,6 +22,36 @@ export interface Trouble {
   /** One for each member that has raised it. */
   readonly alarms?: readonly AlarmName[];
   readonly lacksLeader?: boolean;
+}
+
+/** A healthy member has each page, and says so soon. That holds after any history, which the exact answers of auditProbes() do not. */
+export function* auditPages(auditor: Auditor): Fiber<void> {
+  const member = auditor.memberFor('member');
+  const {specOf, waits} = auditor.cluster;
+  // The handler of the v2 API takes the place of the one that has the probes. etcd 3.5: serveClients in embed/etcd.go.
+  const hasProbes = switchesOf(HTTP_CHANGES, specOf(member).release).hasProbes && !auditor.flagsOf(member).enableV2;
+  const late = after(auditor.env.clock, waits.patienceUs);
+  for (const path of ['/health', '/version', ...(hasProbes ? ['/livez', '/readyz'] : [])]) {
+    for (; ; yield* auditor.sleep(RETRY_US)) {
+      const {status} = yield* awaitPage(auditor, member, path);
+      if (status === 200) break;
+      if (status === NOT_FOUND || late.ready()) return auditor.report(finding('route-fails', {member, path, status}));
+    }
+  }
+}
+
+/** etcd documentation, "gRPC proxy", "Metrics and Health". Their status depends on what the proxy may read. */
+const PROXY_PAGES = ['/health', '/metrics', '/proxy/health', '/proxy/metrics'];
+const FIRST_WITH_PROXY_PAGES = '3.5.0';
+
+export function* auditProxyPages(auditor: AuditorAfterRun): Fiber<void> {
+  const {intermediary, waits} = auditor.site;
+  if (intermediary?.name !== 'grpc-proxy' || !isSince(intermediary.release, FIRST_WITH_PROXY_PAGES)) return;
+  const {name: program} = intermediary;
+  for (const path of PROXY_PAGES) {
+    const answer = yield* curl(auditor.env, `${program}:${CLIENT_PORT}`, path, {timeoutUs: waits.patienceUs});
+    if (answer?.status === NOT_FOUND) return auditor.report(finding('route-fails', {program, path, status: NOT_FOUND}));
+  }
 }
 
 /** On the port for clients or that for metrics. Throws WrongResult. */

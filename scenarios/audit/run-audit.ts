@@ -18,6 +18,7 @@ import {LockAudit} from './locks.ts';
 import {MaintenanceAudit} from './maintenance.ts';
 import {MemberAudit} from './members.ts';
 import {OldKeyAudit} from './old-keys.ts';
+import {PART_TABLE} from './part-table.ts';
 import {Parts} from './parts.ts';
 import {UserAudit} from './users.ts';
 import {WatchAudit} from './watches.ts';
@@ -57,7 +58,7 @@ export function* runAudit(
         canMissOne && auditor.oneIn(3) ? withoutFollower(auditor, audit) : beforeRestart(auditor, audit),
       );
     }
-    yield* parts.needed('finish', () => audit.finish());
+    yield* parts.needed('finish', () => finish(auditor, audit, part));
     auditor.checkSpeed();
     yield* auditor.sync();
     yield* auditor.execute([{kind: 'traffic', flow: 'resume'}]);
@@ -68,6 +69,12 @@ export function* runAudit(
   } finally {
     auditor.end();
   }
+}
+
+function* finish(auditor: Auditor, audit: Audit, part: AuditPart): Fiber<void> {
+  yield* audit.finish();
+  for (const [name, row] of Object.entries(PART_TABLE))
+    if (row.audit === part) yield* auditor.parts.optional(name, () => row.run(auditor));
 }
 
 /** A follower gets the changes of the round later, as entries or as a snapshot. Then it becomes the leader. */

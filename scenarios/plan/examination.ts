@@ -1,13 +1,22 @@
-// scenarios/plan/examination.ts: the checks of a plan's real processes (cluster/probes/processes/). Most of them come after the
-// history has been judged, so they change neither its evidence nor its digest, and only add findings to its record.
+// scenarios/plan/examination.ts: the checks of a plan's real processes (cluster/probes/processes/ and scenarios/audit/after-run.ts).
+// Most of them come after the history has been judged, so they change neither its evidence nor its digest, and only add
+// findings to its record.
+
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {Phases} from '../../cluster/control/end/phases.ts';
 import {SimulatedCluster} from '../../cluster/engines/simulated/simulated-cluster.ts';
+import type {OperatedCluster} from '../../cluster/operator/audit-step.ts';
+import type {Operator} from '../../cluster/operator/operator.ts';
 import type {ClusterPort} from '../../cluster/port.ts';
-import {ProcessChecks, type ProcessScene} from '../../cluster/probes/processes/process-checks.ts';
+import {votersOf} from '../../cluster/probes/experiments/reset.ts';
+import {voterNamed} from '../../cluster/probes/processes/choices.ts';
+import {type Examining, ProcessChecks, type ProcessScene} from '../../cluster/probes/processes/process-checks.ts';
 import {countingIn, passesOtherwise, withFindings} from '../../history/counted-findings.ts';
 import {type LeftOutName, leftOutOf} from '../../history/left-out.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {withoutAccepted} from '../../history/verdict.ts';
+import {auditAfterRun} from '../audit/after-run.ts';
+import type {AuditedCluster} from '../audit/auditor.ts';
 import type {Plan} from './plan.ts';
 import {waitsOf} from './waits.ts';
 
@@ -36,6 +45,21 @@ export function processChecksOf(plan: Plan, port: ClusterPort, {rude, ...parts}:
 interface EndedRun {
   readonly port: ClusterPort;
   readonly processes: ProcessChecks | undefined;
+  readonly operator: Operator;
+  audited(cluster: OperatedCluster): AuditedCluster;
+}
+
+/** The members can have several releases. A part that depends on one asks for that of its member. */
+function scriptOf(run: EndedRun, examining: Examining): Fiber<void> {
+  const {env, port, members} = examining.site;
+  const voters = votersOf(members);
+  const cluster = run.audited({
+    recorder: port.recorder,
+    release: members.specOf(voterNamed(undefined, voters)).release,
+    running: () => voters,
+    perform: (step) => run.operator.perform(env, step),
+  });
+  return auditAfterRun(examining, cluster);
 }
 
 const withLeftOut = (record: RunRecord, names: readonly LeftOutName[]): RunRecord => ({
@@ -44,7 +68,8 @@ const withLeftOut = (record: RunRecord, names: readonly LeftOutName[]): RunRecor
 });
 
 /** `play` lets the time pass. */
-export function examined(judged: RunRecord, {port, processes}: EndedRun, play: <T>(phases: Phases<T>) => T): RunRecord {
+export function examined(judged: RunRecord, run: EndedRun, play: <T>(phases: Phases<T>) => T): RunRecord {
+  const {port, processes} = run;
   if (processes === undefined) return judged;
   const isAtRest = judged.settled !== undefined && passesOtherwise(judged) && (port.unsupported ?? []).length === 0;
   if (!isAtRest) return withLeftOut(judged, ['processes']);
@@ -53,7 +78,7 @@ export function examined(judged: RunRecord, {port, processes}: EndedRun, play: <
   // The recorder goes on writing into its lists.
   const {plan, ...evidence} = judged;
   const before = structuredClone(evidence);
-  const {findings, leftOut, repeated} = play(processes.examine());
+  const {findings, leftOut, repeated} = play(processes.examine((examining) => scriptOf(run, examining)));
   // Each later run of this plan, as on the baseline or on a fix, then repeats the same actions.
   const record = {...judged, ...before, plan: repeated.length === 0 ? plan : {...plan, repeatedActions: repeated}};
   const atEnd = findings.map(({atEvent: _, ...found}) => ({...found, atUs: record.statistics.simulatedUs}));

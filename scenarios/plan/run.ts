@@ -21,6 +21,7 @@ import {TesterPrograms} from '../../cluster/control/members/process-failure.ts';
 import type {Transcript} from '../../cluster/control/members/transcript.ts';
 import type {RecordedMember} from '../../cluster/evidence/cluster-recording.ts';
 import type {Moments} from '../../cluster/evidence/moments.ts';
+import type {OperatedCluster} from '../../cluster/operator/audit-step.ts';
 import type {StepComparison} from '../../cluster/operator/look.ts';
 import {Operator} from '../../cluster/operator/operator.ts';
 import type {ClusterPort, ProgramHandle, StartSpec} from '../../cluster/port.ts';
@@ -37,6 +38,7 @@ import {Client} from '../../server-core/client/client.ts';
 import {knownFieldsOf} from '../../server-core/mvcc/known-fields.ts';
 import {hasFlagNamed} from '../../server-core/release/flags.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
+import type {AuditedCluster} from '../audit/auditor.ts';
 import {runAudit} from '../audit/run-audit.ts';
 import {auditSettingsOf} from '../audits.ts';
 import {discoveryOf, proxyEndpointOf} from './discovery-cluster.ts';
@@ -48,6 +50,7 @@ import {initialNames, oldestReleaseOf, releasesOf} from './plan.ts';
 import {PlanProgram} from './plan-program.ts';
 import {newestReleaseOf} from './plan-schema.ts';
 import {type Moves, movesOfRun} from './repetitions.ts';
+import {waitsOf} from './waits.ts';
 
 type Mode = 'draw' | 'probe' | 'stop';
 
@@ -211,12 +214,17 @@ export class Run implements EndingRun {
       onHealthy: () => port.inside?.recording.look(this.running()),
       onDowngradeCancel: () => port.inside?.recording.onDowngradeCancel(),
       runAudit: (env, step, cluster) => {
-        const settings = auditSettingsOf(plan, cluster.release, port.engine.clock);
-        const audit = runAudit(env, step, {...cluster, settings, transcript});
+        const audit = runAudit(env, step, this.audited(cluster, transcript));
         return transcript?.during(env.network.host, 'test', audit) ?? audit;
       },
       comparison,
     });
+  }
+
+  audited(cluster: OperatedCluster, transcript?: Transcript): AuditedCluster {
+    const {plan, port, members} = this;
+    const settings = auditSettingsOf(plan, cluster.release, port.engine.clock);
+    return {...cluster, settings, waits: waitsOf(plan), specOf: (member) => members.specOf(member), transcript};
   }
 
   private specOf(member: Member, names: readonly string[]): StartSpec {

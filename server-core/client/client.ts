@@ -317,14 +317,19 @@ export class Client {
    * Opens a stream to the next ready server; waits for one within the context. Errors arrive on the stream itself, as
    * in gRPC. etcd: streamClientInterceptor.
    */
-  *openStream(method: Method, requiresLeader: boolean, context: CallContext): Fiber<ClientStream | RpcError> {
+  *openStream(
+    method: Method,
+    requiresLeader: boolean,
+    context: CallContext,
+    windowBytes?: number,
+  ): Fiber<ClientStream | RpcError> {
     const failure = yield* this.credentials.beforeStream(this.authenticator(context), this.endpointCount);
     if (failure !== undefined) return failure;
     for (;;) {
       const endpoint = yield* this.pick(context);
       if (endpoint === undefined) return this.whyEnded(context);
       const metadata: CallMetadata | undefined = this.credentials.metadata(requiresLeader);
-      const stream = endpoint.openStream(method, metadata);
+      const stream = endpoint.openStream(method, metadata, windowBytes);
       if (stream !== undefined) return stream;
       if (!(yield* this.waitForRoom(endpoint, context))) return context.failure;
     }

@@ -9,7 +9,7 @@ import type {ClientPayload} from '../../../server-core/api/payloads.ts';
 import {RPCS} from '../../../server-core/etcdserverpb/rpc.ts';
 import type {ClusterPort} from '../../port.ts';
 import type {PayloadTap} from '../../protocol/wire/wire-network.ts';
-import {isWithoutAnswer} from './use.ts';
+import {isWithoutAnswer} from './unanswered.ts';
 
 type Call = Extract<ClientPayload, {readonly kind: 'call' | 'open'}>;
 

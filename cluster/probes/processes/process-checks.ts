@@ -1,10 +1,11 @@
 // cluster/probes/processes/process-checks.ts: executes the field `checksProcesses` of a plan. While the run lasts, it watches the real
-// processes. When its history has been judged, it examines them: their services, what they hold, and their shutdown.
+// processes. When its history has been judged, it measures what they hold, between the parts of audits that follow the run.
 
 import {must} from '../../../base/assert.ts';
 import type {Env} from '../../../base/env/env.ts';
 import type {Fiber} from '../../../base/env/fiber.ts';
 import type {GoFrame} from '../../../base/go-process.ts';
+import type {Random} from '../../../base/random.ts';
 import {placeOf, stackText} from '../../../checkers/processes/go-stacks.ts';
 import {isOnPurpose, servesPeer} from '../../../checkers/processes/panics.ts';
 import {PROCESS_CHECKS} from '../../../history/findings/checks/processes.ts';
@@ -25,18 +26,13 @@ import {votersOf} from '../experiments/reset.ts';
 import {ActionLog} from './action-log.ts';
 import {probeBlockedLog} from './blocked-log.ts';
 import {BusyProcesses} from './busy-processes.ts';
-import {type Choices, drawChoices, drawMeasuredGroup, voterNamed} from './choices.ts';
+import {type Choices, drawChoices, drawMeasuredGroup} from './choices.ts';
 import {DocumentedResponses} from './documented-responses.ts';
-import {Duties} from './duties.ts';
 import {findLeaks} from './leaks.ts';
-import {tryServices} from './services.ts';
-import {tryShutdown} from './shutdown.ts';
-import {awaitStalls, type Examined, machinesOf, type ProcessSite, passLongTime, processesOf} from './site.ts';
+import {type Examined, machinesOf, type ProcessSite, passLongTime, processesOf, WINDOW_BYTES} from './site.ts';
 
 /** Of all processes together. With etcdsim's own memory, a run then stays within 2 GB. */
 const MEMORY_BYTES_MAX = 1_400 * 2 ** 20;
-/** That of gRPC. Sending takes no virtual time, so a stream without an end would fill any larger one before its client can leave. */
-const WINDOW_BYTES = 65_535;
 /** The examination waits at most so often for all timeouts, and for a call. */
 const WAITS_MAX = 16;
 
@@ -66,6 +62,18 @@ export interface Examination {
   readonly leftOut: LeftOutName[];
   /** See LeaksResult. */
   readonly repeated: number[];
+}
+
+/** What the script of an examination works with. */
+export interface Examining {
+  /** Its requests go to the members themselves. */
+  readonly site: ProcessSite;
+  readonly choices: Choices;
+  readonly result: Examination;
+  /** Names what follows, for the finding about a member that exits then. */
+  readonly begin: (activity: string) => void;
+  /** Looks for connections that stay open, and for leaks. No other client may be connected. */
+  readonly measureHoldings: () => Fiber<void>;
 }
 
 export class ProcessChecks {
@@ -140,14 +148,14 @@ export class ProcessChecks {
   }
 
   /** After the end of the history, in a cluster that is idle. It must be ended at the exit of a member, or if the processes are too busy. */
-  *examine(): Phases<Examination> {
+  *examine(script: (examining: Examining) => Fiber<void>): Phases<Examination> {
     const {port, members, waits} = this.scene;
     const result: Examination = {findings: [], leftOut: [], repeated: []};
     const earlier = new Set(port.recorder.reported);
     let isDone = false;
     this.log.end(port.nowUs(), this.serving);
     this.during = 'the examination';
-    const examineIn = (env: Env): Fiber<void> => this.examineIn(env, result);
+    const examineIn = (env: Env): Fiber<void> => script(this.prepare(env, result));
     this.spawn('examination', function* (env) {
       yield* examineIn(env);
       isDone = true;
@@ -169,7 +177,7 @@ export class ProcessChecks {
     return finding('exited-after-run', {member, error, stack, during, site: crashSiteOf(error, stack)});
   }
 
-  private *examineIn(env: Env, {findings, leftOut, repeated}: Examination): Fiber<void> {
+  private prepare(env: Env, result: Examination): Examining {
     const {port, rude, intermediary, timeoutUs, waits} = this.scene;
     const siteWith = (options: Pick<ProcessScene, 'timeoutUs' | 'intermediary'>): ProcessSite => ({
       ...this.scene,
@@ -180,38 +188,27 @@ export class ProcessChecks {
     const random = port.random('processes');
     const choices = this.scene.choices ?? drawChoices(votersOf(this.scene.members), random);
     intermediary?.setPaused(false);
-    this.during = 'the use of its services';
-    // A call must still be open when the patience ends, so that its goroutine can be seen.
-    const direct = siteWith({timeoutUs: 2 * waits.patienceUs, intermediary: undefined});
-    yield* awaitStalls(direct);
-    const services = yield* tryServices(direct);
-    findings.push(...services.findings);
-    if (!services.isComplete) leftOut.push('services');
-    // A service that hangs also keeps its goroutines, and can hold up a shutdown.
-    const hangs = findings.length > 0;
-    const duties = new Duties(direct, choices);
-    if (!hangs) findings.push(...(yield* duties.whileHealthy()));
-    direct.requester.disconnect();
-    if (hangs) return;
-    const site = siteWith({timeoutUs, intermediary});
+    return {
+      site: siteWith({timeoutUs: waits.patienceUs, intermediary: undefined}),
+      choices,
+      result,
+      begin: (activity) => {
+        this.during = activity;
+      },
+      measureHoldings: () =>
+        this.measureHoldings(siteWith({timeoutUs, intermediary}), choices, random.stream('leaks'), result),
+    };
+  }
+
+  private *measureHoldings(site: ProcessSite, choices: Choices, random: Random, result: Examination): Fiber<void> {
     this.during = 'five idle minutes';
-    findings.push(...(yield* connectionsKeptOpen(site, rude, choices)));
+    result.findings.push(...(yield* connectionsKeptOpen(site, this.scene.rude, choices)));
     this.during = 'the repetition of some actions';
     const groups = this.scene.choices === undefined ? this.log.groups : [];
-    const drawn = drawMeasuredGroup(groups, processesOf(site).length, random.stream('leaks'));
+    const drawn = drawMeasuredGroup(groups, processesOf(site).length, random);
     const leaks = yield* findLeaks(site, this.log, {drawn, repeated: this.scene.repeatedActions});
-    repeated.push(...(leaks.repeated ?? []));
-    findings.push(...leaks.findings);
-    if (!leaks.isComplete) leftOut.push('leaks');
-    this.during = 'its shutdown';
-    yield* awaitStalls(direct);
-    const stopped = voterNamed(choices.stopped, votersOf(site.members));
-    const lastTest = yield* duties.prepareLastTest(stopped);
-    direct.requester.disconnect();
-    const ofShutdown = yield* tryShutdown(site, stopped);
-    findings.push(...ofShutdown);
-    this.during = lastTest?.name ?? this.during;
-    if (lastTest !== undefined && ofShutdown.length === 0) findings.push(...(yield* lastTest.run()));
-    if (!duties.isComplete) leftOut.push('duties');
+    result.repeated.push(...(leaks.repeated ?? []));
+    result.findings.push(...leaks.findings);
+    if (!leaks.isComplete) result.leftOut.push('leaks');
   }
 }

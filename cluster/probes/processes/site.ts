@@ -10,6 +10,9 @@ import type {Nemesis} from '../../control/faults/nemesis.ts';
 import type {Waits} from '../../setup/waits.ts';
 import {awaitVoters, type Site} from '../experiments/reset.ts';
 
+/** That of gRPC. Sending takes no virtual time, so a stream without an end would fill any larger one before its client can leave. */
+export const WINDOW_BYTES = 65_535;
+
 export interface ProcessSite extends Site {
   readonly nemesis: Nemesis;
   readonly intermediary: Intermediary | undefined;

@@ -1,17 +1,17 @@
-// cluster/probes/processes/damaged-files.ts: a member must refuse to start on files that lack a part of its log or its state. Otherwise
+// scenarios/audit/damaged-files.ts: a member must refuse to start on files that lack a part of its log or its state. Otherwise
 // it votes and serves with less than it has acknowledged. Source: etcd documentation, "etcd persistent storage files".
-import {fromBytes} from '../../../base/byte-string.ts';
-import {after, type Fiber, sleepUs} from '../../../base/env/fiber.ts';
-import {type Finding, finding} from '../../../history/findings/finding.ts';
-import {walFolder} from '../../../server-core/datadir/offline-log.ts';
-import {segmentsFrom} from '../../../server-core/wal/names.ts';
-import type {SimDisk} from '../../../sim/disk.ts';
-import {DATA_DIR} from '../../control/members/member-program.ts';
-import {WalTail} from '../../evidence/wal-tail.ts';
-import type {DamageName} from './choices.ts';
+import {fromBytes} from '../../base/byte-string.ts';
+import {after, type Fiber} from '../../base/env/fiber.ts';
+import {DATA_DIR} from '../../cluster/control/members/member-program.ts';
+import {WalTail} from '../../cluster/evidence/wal-tail.ts';
+import {type DamageName, damagesOf} from '../../cluster/probes/processes/choices.ts';
+import {finding} from '../../history/findings/finding.ts';
+import {walFolder} from '../../server-core/datadir/offline-log.ts';
+import {segmentsFrom} from '../../server-core/wal/names.ts';
+import type {SimDisk} from '../../sim/disk.ts';
+import {type AuditorAfterRun, Untestable} from './auditor-after-run.ts';
 import {VALUE} from './damaged-value.ts';
 import {diskOf, snapshotsIn, walNamesOn} from './member-wal.ts';
-import type {Use} from './use.ts';
 
 const WAL = walFolder(DATA_DIR);
 const LOOK_US = 50_000;
@@ -75,18 +75,20 @@ function filesOn(disk: SimDisk): Files | undefined {
   return {disk, snapshotIndex, needed, needsValue: stored.index > snapshotIndex};
 }
 
-/** After storeValue() and the shutdown of the member. Undefined: it could not be tried. */
-export function* acceptedDamage(use: Use, names: readonly DamageName[]): Fiber<Finding[] | undefined> {
-  const {env, port, members, waits} = use.site;
-  const files = filesOn(diskOf(use));
-  const damage = files && names.map((name) => DAMAGES[name]).find(({make}) => make(files))?.text;
-  if (damage === undefined) return undefined;
-  const member = members.named(use.member);
+/** After storeValue() and the shutdown of the member. */
+export function* auditDamagedFiles(auditor: AuditorAfterRun): Fiber<void> {
+  const {env, port, members, waits} = auditor.site;
+  const member = members.named(auditor.stopped);
+  const files = filesOn(diskOf(auditor, member.name));
+  const chosen = damagesOf(auditor.choices).map((name) => DAMAGES[name]);
+  const damage = files && chosen.find(({make}) => make(files))?.text;
+  if (damage === undefined) throw new Untestable('no damage fits the files');
   // Releases differ in their message, and in whether they panic.
   member.expectedEnd = '';
   members.letRun(member);
   const late = after(env.clock, waits.patienceUs);
-  while (port.stateOf(member.name).kind === 'starting' && !late.ready()) yield* sleepUs(env.clock, LOOK_US);
-  if (!member.isUp) return [];
-  return late.ready() ? undefined : [finding('damage-accepted', {member: member.name, damage})];
+  while (port.stateOf(member.name).kind === 'starting' && !late.ready()) yield* auditor.sleep(LOOK_US);
+  if (!member.isUp) return;
+  if (late.ready()) throw new Untestable('the member neither serves nor exits');
+  auditor.report(finding('damage-accepted', {member: member.name, damage}));
 }

@@ -1,10 +1,7 @@
-// Members that no release has: one that ignores SIGTERM, and one that never comes to rest.
+// A member that no release has: one that never comes to rest.
 import {describe, expect, test} from 'vitest';
-import {Signal} from '../../../base/env/fiber.ts';
 import {Inspector} from '../../../sim/inspection.ts';
-import {Bench} from '../../../sim/testing/run-fibers.ts';
 import {BusyProcesses} from './busy-processes.ts';
-import {tryShutdown} from './shutdown.ts';
 
 const frame = (name) => ({name, file: 'a.go', line: 1});
 const goroutine = (createdBy, name, isWaiting) => ({
@@ -20,20 +17,6 @@ function portWith(goroutines) {
   const recorder = {operations: [], calls: []};
   return {machines: {machine: () => machine}, sim: {kernel}, recorder, nowUs: () => kernel.nowUs, place: () => ({})};
 }
-
-test.each([
-  [true, []],
-  [false, [{rule: 'shutdown-hangs', stack: expect.stringContaining('embed.stopServers')}]],
-])('a member that exits after SIGTERM: %s', (exits, findings) => {
-  const bench = new Bench();
-  const member = {isUp: true, hold: () => undefined};
-  const members = {named: () => member, ended: new Signal(), stop: () => (member.isUp = !exits)};
-  const port = portWith([goroutine('osutil.HandleInterrupts', 'embed.stopServers', true)]);
-  const env = {clock: bench.clock, choose: (count) => bench.choose(count)};
-  expect(bench.finish(tryShutdown({env, port, members, waits: {patienceUs: 30_000_000}}, 'm1'))).toMatchObject(
-    findings,
-  );
-});
 
 describe('processes that are busy', () => {
   function watched(heartbeatUs = 100_000) {

@@ -1,0 +1,105 @@
+// scenarios/audit/auditor-after-run.ts: the auditor of a cluster that has been through a random history. That can have left users, alarms,
+// a full database, several releases or a leader that is about to change, so a request no longer has one right result.
+
+import type {Fiber} from '../../base/env/fiber.ts';
+import {type Choices, voterNamed} from '../../cluster/probes/processes/choices.ts';
+import type {Examining} from '../../cluster/probes/processes/process-checks.ts';
+import type {ProcessSite} from '../../cluster/probes/processes/site.ts';
+import {isWithoutAnswer} from '../../cluster/probes/processes/unanswered.ts';
+import {NEEDS_TOKEN} from '../../cluster/protocol/generator/bindings.ts';
+import type {Finding} from '../../history/findings/finding.ts';
+import type {Call, CallResult, Client} from '../../server-core/client/client.ts';
+import type {AuthenticateResponse} from '../../server-core/etcdserverpb/auth-messages.ts';
+import {type AuditedCluster, Auditor, callTo, RETRY_US, type Route} from './auditor.ts';
+import {type Expected, expectResult, isExpected, WrongResult} from './expect.ts';
+import {Parts} from './parts.ts';
+
+const AFTER_THE_STEPS = {index: 0, line: 'audit after the run'} as const;
+
+/** The state of the cluster does not allow a part. That says nothing about etcd, and the record lists it as left out. */
+export class Untestable extends Error {}
+
+/** Logs in as root if it must, and repeats each call until it is answered. A call that is rejected throws Untestable. */
+export class AuditorAfterRun extends Auditor {
+  override readonly followsRun = true;
+  /** The processes and their machines. */
+  readonly site: ProcessSite;
+  readonly choices: Choices;
+  /** The voter that gets SIGTERM. */
+  readonly stopped: string;
+  /** Those of the whole examination. */
+  readonly findings: Finding[];
+  untestedCount = 0;
+  private token: string | undefined;
+
+  constructor({site, choices, result}: Examining, cluster: AuditedCluster) {
+    super(site.env, new Parts(site.env.random.stream('audit after the run'), undefined, undefined), cluster);
+    this.site = site;
+    this.choices = choices;
+    this.findings = result.findings;
+    this.stopped = voterNamed(choices.stopped, cluster.running());
+  }
+
+  override memberFor(role: 'member' | 'alone'): string {
+    const fitting = this.cluster.running().filter((name) => role === 'member' || name !== this.stopped);
+    return voterNamed(this.choices[role], fitting);
+  }
+
+  /** A build can break such a rule in every run, so the part goes on. */
+  override report(found: Finding): void {
+    this.findings.push(found);
+  }
+
+  /** A wrong result also ends only these requests. */
+  override *ifPossible(requests: Fiber<unknown>): Fiber<void> {
+    try {
+      yield* requests;
+    } catch (error) {
+      if (error instanceof Untestable) this.untestedCount++;
+      else if (error instanceof WrongResult) this.report(error.findingAt(AFTER_THE_STEPS));
+      else throw error;
+    }
+  }
+
+  /** Pauses these members and all learners for good, so nothing can follow. */
+  override *without(absent: readonly string[], requests: () => Fiber<void>): Fiber<void> {
+    const {members} = this.site;
+    const left = this.cluster.running().filter((name) => !absent.includes(name));
+    for (const {name, isUp} of members.everyone) if (isUp && !left.includes(name)) members.pause(name);
+    yield* requests();
+  }
+
+  /** Returns a response, or the error with which the service has decided. */
+  *answer(call: Call, route: Route): Fiber<CallResult> {
+    const result = yield* this.repeat(call, route);
+    const {root} = this.cluster.recorder;
+    const needsLogin = result.kind === 'error' && NEEDS_TOKEN.test(result.message) && route.token === undefined;
+    if (!needsLogin || root === undefined) return result;
+    // Some releases reject a login that comes with an invalid token.
+    const login = yield* this.repeat(callTo('Auth/Authenticate', root), {...route, token: undefined});
+    if (login.kind === 'error') return result;
+    this.token = (login.response as AuthenticateResponse).token;
+    return yield* this.repeat(call, route);
+  }
+
+  protected override *send(id: string, what: string, call: Call, expected: Expected, route: Route): Fiber<CallResult> {
+    const result = yield* this.answer(call, route);
+    const error = result.kind === 'ok' ? undefined : result.message;
+    if (error !== undefined && !isExpected(error, expected)) throw new Untestable(error);
+    expectResult(id, what, error, expected);
+    return result;
+  }
+
+  protected override clientOf(route: Route): Client {
+    return super.clientOf({token: this.token, ...route});
+  }
+
+  private *repeat(call: Call, route: Route): Fiber<CallResult> {
+    // A call must still be open when the patience ends, so that its goroutine can be seen.
+    const timeoutUs = 2 * this.cluster.waits.patienceUs;
+    for (; ; yield* this.sleep(RETRY_US)) {
+      const result = yield* this.attempt({...call, timeoutUs}, route);
+      if (result.kind === 'ok' || NEEDS_TOKEN.test(result.message) || !isWithoutAnswer(result)) return result;
+    }
+  }
+}
