@@ -16,7 +16,7 @@ import {expectEqual} from './expect.ts';
 import {auditLoneMember} from './lone-member.ts';
 import {PART_TABLE} from './part-table.ts';
 import {auditPages} from './probes.ts';
-import {auditShutdown} from './shutdown.ts';
+import {shutDown} from './shutdown.ts';
 
 vi.mock('../../cluster/protocol/etcdctl/commands.ts', {spy: true});
 vi.mock('./part-table.ts', () => ({PART_TABLE: {}}));
@@ -49,7 +49,7 @@ function clusterWith({answer, status = () => 200, electionUs = SECOND, voters = 
     spawn: (_, fiber) => bench.spawn(fiber),
   };
   const waits = waitsFor({heartbeatUs: electionUs / 10, electionUs, writeUs: 0, tokenUs: 0});
-  const member = {name: 'm1', isUp: true, hold: () => undefined};
+  const member = {name: 'm1', isUp: true, isWanted: true, hold: () => undefined};
   const members = {everyone: [], named: () => member, ended: new Signal(), stop: () => (member.isUp = !exits)};
   const frame = (name) => ({name, file: 'a.go', line: 1});
   const stuck = {
@@ -78,13 +78,14 @@ const namesOf = (findings) => findings.map(({rule, detail}) => `${rule}: ${detai
 
 function findingsOf(part, script) {
   const {bench, examining, cluster} = clusterWith(script);
-  bench.finish(part(new AuditorAfterRun(examining, cluster)));
-  return examining.result.findings;
+  const auditor = new AuditorAfterRun(examining, cluster);
+  bench.finish(auditor.ifPossible(part(auditor)));
+  return auditor.findings;
 }
 
 /** Makes a whole examination with one part. */
 function outcomeOf(stage, run, script) {
-  PART_TABLE.part = {afterRun: {stage}, run};
+  PART_TABLE.part = {afterRun: stage, run};
   const {bench, examining, cluster} = clusterWith(script);
   bench.finish(auditAfterRun(examining, cluster));
   const {findings, leftOut} = examining.result;
@@ -144,7 +145,7 @@ test.each([
   [true, []],
   [false, [{rule: 'shutdown-hangs', stack: expect.stringContaining('embed.stopServers')}]],
 ])('a member that exits after SIGTERM: %s', (exits, findings) => {
-  expect(findingsOf(auditShutdown, {exits})).toMatchObject(findings);
+  expect(findingsOf(shutDown, {exits})).toMatchObject(findings);
 });
 
 describe('a member without a quorum', () => {

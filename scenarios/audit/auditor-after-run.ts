@@ -8,6 +8,7 @@ import type {ProcessSite} from '../../cluster/probes/processes/site.ts';
 import {isWithoutAnswer} from '../../cluster/probes/processes/unanswered.ts';
 import {NEEDS_TOKEN} from '../../cluster/protocol/generator/bindings.ts';
 import type {Finding} from '../../history/findings/finding.ts';
+import type {LeftOutName} from '../../history/left-out.ts';
 import type {Call, CallResult, Client} from '../../server-core/client/client.ts';
 import type {AuthenticateResponse} from '../../server-core/etcdserverpb/auth-messages.ts';
 import {type AuditedCluster, Auditor, callTo, RETRY_US, type Route} from './auditor.ts';
@@ -21,22 +22,25 @@ export class Untestable extends Error {}
 
 /** Logs in as root if it must, and repeats each call until it is answered. A call that is rejected throws Untestable. */
 export class AuditorAfterRun extends Auditor {
-  override readonly followsRun = true;
   /** The processes and their machines. */
   readonly site: ProcessSite;
   readonly choices: Choices;
   /** The voter that gets SIGTERM. */
   readonly stopped: string;
-  /** Those of the whole examination. */
-  readonly findings: Finding[];
-  untestedCount = 0;
+  /** They count only when their stage has ended. */
+  readonly findings: Finding[] = [];
+  readonly begin: Examining['begin'];
+  /** How the record names a part that is untestable now. */
+  leftOutAs: 'services' | 'duties' = 'services';
+  private readonly leftOut: LeftOutName[];
   private token: string | undefined;
 
-  constructor({site, choices, result}: Examining, cluster: AuditedCluster) {
+  constructor({site, choices, result, begin}: Examining, cluster: AuditedCluster) {
     super(site.env, new Parts(site.env.random.stream('audit after the run'), undefined, undefined), cluster);
     this.site = site;
     this.choices = choices;
-    this.findings = result.findings;
+    this.leftOut = result.leftOut;
+    this.begin = begin;
     this.stopped = voterNamed(choices.stopped, cluster.running());
   }
 
@@ -55,10 +59,15 @@ export class AuditorAfterRun extends Auditor {
     try {
       yield* requests;
     } catch (error) {
-      if (error instanceof Untestable) this.untestedCount++;
+      if (error instanceof Untestable) this.leftOut.push(this.leftOutAs);
       else if (error instanceof WrongResult) this.report(error.findingAt(AFTER_THE_STEPS));
       else throw error;
     }
+  }
+
+  override end(): void {
+    super.end();
+    this.site.requester.disconnect();
   }
 
   /** Pauses these members and all learners for good, so nothing can follow. */

@@ -101,8 +101,6 @@ export interface Route {
 
 /** Sends the requests of an audit. They are part of the history, so the checks of all runs judge the keys and values in the responses. */
 export class Auditor {
-  /** The cluster has been through a random history. See AuditorAfterRun. */
-  readonly followsRun: boolean = false;
   readonly env: Env;
   /** Two views of one object: it draws, and keeps the draws of each part together. */
   readonly random: Random;

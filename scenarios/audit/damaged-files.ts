@@ -10,8 +10,9 @@ import {walFolder} from '../../server-core/datadir/offline-log.ts';
 import {segmentsFrom} from '../../server-core/wal/names.ts';
 import type {SimDisk} from '../../sim/disk.ts';
 import {type AuditorAfterRun, Untestable} from './auditor-after-run.ts';
-import {VALUE} from './damaged-value.ts';
+import {storeValue, VALUE} from './damaged-value.ts';
 import {diskOf, snapshotsIn, walNamesOn} from './member-wal.ts';
+import {shutDown} from './shutdown.ts';
 
 const WAL = walFolder(DATA_DIR);
 const LOOK_US = 50_000;
@@ -75,10 +76,11 @@ function filesOn(disk: SimDisk): Files | undefined {
   return {disk, snapshotIndex, needed, needsValue: stored.index > snapshotIndex};
 }
 
-/** After storeValue() and the shutdown of the member. */
 export function* auditDamagedFiles(auditor: AuditorAfterRun): Fiber<void> {
   const {env, port, members, waits} = auditor.site;
   const member = members.named(auditor.stopped);
+  yield* storeValue(auditor);
+  yield* shutDown(auditor, 'the test with damaged files');
   const files = filesOn(diskOf(auditor, member.name));
   const chosen = damagesOf(auditor.choices).map((name) => DAMAGES[name]);
   const damage = files && chosen.find(({make}) => make(files))?.text;

@@ -9,6 +9,7 @@ import {unfinishedAmong} from './at-once.ts';
 import {callTo} from './auditor.ts';
 import {type AuditorAfterRun, Untestable} from './auditor-after-run.ts';
 import {PERIOD_US_MAX} from './background-tasks.ts';
+import {shutDown} from './shutdown.ts';
 
 const KEY = 'etcdsim/damage';
 const TASK = 'the alarm for a damaged value';
@@ -25,7 +26,6 @@ export function hashCheckOf(auditor: AuditorAfterRun): 'periodic' | 'of compacti
   return compactHashCheck === true && comesSoon(compactHashCheckMs) ? 'of compactions' : undefined;
 }
 
-/** Before the shutdown of the member. */
 export const storeValue = (auditor: AuditorAfterRun): Fiber<unknown> =>
   auditor.ask('KV/Put', {key: KEY, value: VALUE}, {member: auditor.stopped});
 
@@ -46,10 +46,11 @@ function* awaitAlarm(auditor: AuditorAfterRun): Fiber<void> {
   }
 }
 
-/** After storeValue() and the shutdown of the member. */
 export function* auditDamagedValue(auditor: AuditorAfterRun): Fiber<void> {
   const {site, stopped: member} = auditor;
   const {port, members, waits} = site;
+  yield* storeValue(auditor);
+  yield* shutDown(auditor, 'the test with a damaged value');
   if (flipBit(port, member, VALUE) !== undefined) throw new Untestable('the database lacks the value');
   members.letRun(members.named(member));
   if ((yield* unfinishedAmong(auditor, [auditor], awaitAlarm)).length === 0) return;

@@ -14,8 +14,9 @@ import {isServed} from '../../server-core/etcdserverpb/served.ts';
 import {rangeRequest} from '../../server-core/etcdserverpb/types.ts';
 import {membershipBehaviours} from '../../server-core/membership/behaviours.ts';
 import {type Auditor, callTo, RETRY_US} from './auditor.ts';
-import {type AuditorAfterRun, Untestable} from './auditor-after-run.ts';
+import {AuditorAfterRun, Untestable} from './auditor-after-run.ts';
 import {expectEqual} from './expect.ts';
+import {shutDown} from './shutdown.ts';
 
 const KEY = 'etcdsim/quorum';
 /** A member that answers by itself has done so by then. */
@@ -62,7 +63,7 @@ export function* withoutQuorum(
   if (others.length === 0) return;
   yield* auditor.without(others, function* () {
     // A follower campaigns within two election timeouts, and a leader notices within two that it has no quorum.
-    if (!auditor.followsRun) yield* auditor.sleep(3 * settings.electionUs + settings.delayUsMax);
+    if (!(auditor instanceof AuditorAfterRun)) yield* auditor.sleep(3 * settings.electionUs + settings.delayUsMax);
     else if (yield* keepsLeader(auditor, member))
       return auditor.report(finding('answered-without-quorum', {member, call: 'a Status that names a leader'}));
     yield* requests(member);
@@ -80,10 +81,6 @@ function* keepsLeader(auditor: Auditor, member: string): Fiber<boolean> {
   }
   return true;
 }
-
-/** A login needs a quorum. */
-export const logInBeforeLoss = (auditor: AuditorAfterRun): Fiber<unknown> =>
-  auditor.answer(callTo('KV/Range', {key: KEY}), {member: auditor.memberFor('alone')});
 
 /** Sends all at once, and returns the first whose result is wrong. */
 function* firstWrong(
@@ -113,10 +110,15 @@ function* auditCalls(auditor: Auditor, member: string): Fiber<void> {
 }
 
 /** Throws WrongResult. */
-export function auditLoneMember(auditor: Auditor): Fiber<void> {
+export function* auditLoneMember(auditor: Auditor): Fiber<void> {
+  if (auditor instanceof AuditorAfterRun) {
+    // This call logs in, which needs a quorum.
+    yield* auditor.answer(callTo('KV/Range', {key: KEY}), {member: auditor.memberFor('alone')});
+    yield* shutDown(auditor, 'the test without a quorum');
+    return yield* withoutQuorum(auditor, (member) => auditCalls(auditor, member));
+  }
   const {settings} = auditor.cluster;
-  return withoutQuorum(auditor, function* (member) {
-    if (auditor.followsRun) return yield* auditCalls(auditor, member);
+  yield* withoutQuorum(auditor, function* (member) {
     const {leader} = yield* auditor.ask<StatusResponse>('Maintenance/Status', {}, {member});
     expectEqual('leader-without-quorum', `the leader of ${member}, whose peers are down`, leader, NO_MEMBER);
     yield* auditCalls(auditor, member);

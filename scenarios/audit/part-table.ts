@@ -7,86 +7,48 @@ import type {Auditor} from './auditor.ts';
 import type {AuditorAfterRun} from './auditor-after-run.ts';
 import {auditTasks} from './background-tasks.ts';
 import {auditDamagedFiles} from './damaged-files.ts';
-import {auditDamagedValue, hashCheckOf, storeValue} from './damaged-value.ts';
+import {auditDamagedValue, hashCheckOf} from './damaged-value.ts';
 import {auditSizes} from './database-sizes.ts';
 import {auditDowngradeJob} from './downgrade-job.ts';
 import {auditRoutes} from './gateway.ts';
-import {auditLoneMember, logInBeforeLoss} from './lone-member.ts';
+import {auditLoneMember} from './lone-member.ts';
 import {auditPages, auditProxyPages} from './probes.ts';
 import {auditServices} from './services.ts';
+import {shutDown} from './shutdown.ts';
 import {auditPurge} from './wal-purge.ts';
 
-/** When a part follows a run. after-run.ts has the order of the stages. */
-type AfterRun = {
-  /** Absent: every run makes it. */
+/** A part of the last stage begins with the shutdown of a member. The cluster does not recover from it, so a run makes only one. */
+export type Stage = 'first' | 'without alarm' | 'last';
+
+type ScriptedPart = {
+  /** Absent: it needs a cluster that only its audit has used. */
+  readonly afterRun?: Stage;
+  /** After a run. Absent: every run makes it. */
   readonly isChosen?: (auditor: AuditorAfterRun) => boolean;
 } & (
-  | {readonly stage: 'first' | 'without alarm'}
-  | {
-      /** The cluster does not recover from it, so a run makes only one, after the shutdown of a member. */
-      readonly stage: 'last';
-      /** For the finding about a member that exits. */
-      readonly activity: string;
-      /** Before that shutdown. */
-      readonly prepare: (auditor: AuditorAfterRun) => Fiber<unknown>;
-    }
+  | {readonly audit: AuditPart; readonly run: (auditor: Auditor) => Fiber<void>}
+  /** It needs the machines of binaries, or leaves a cluster with which no plan can go on. */
+  | {readonly audit?: undefined; readonly run: (auditor: AuditorAfterRun) => Fiber<void>}
 );
-
-export type ScriptedPart =
-  | {
-      readonly audit: AuditPart;
-      /** Absent: it needs a cluster that only its audit has used. */
-      readonly afterRun?: AfterRun;
-      readonly run: (auditor: Auditor) => Fiber<void>;
-    }
-  | {
-      /** It needs the machines of binaries, or leaves a cluster with which no plan can go on. */
-      readonly audit: undefined;
-      readonly afterRun: AfterRun;
-      readonly run: (auditor: AuditorAfterRun) => Fiber<void>;
-    };
 
 const awaitsTasks = ({choices}: AuditorAfterRun): boolean => choices.awaitsTasks;
 const hasPeers = ({cluster}: AuditorAfterRun): boolean => cluster.running().length > 1;
+const comparesHashes = (auditor: AuditorAfterRun): boolean => hasPeers(auditor) && hashCheckOf(auditor) !== undefined;
+const damagesFiles = (auditor: AuditorAfterRun): boolean => !awaitsTasks(auditor) && !hasPeers(auditor);
+const losesQuorum = (auditor: AuditorAfterRun): boolean => !awaitsTasks(auditor) && hasPeers(auditor);
 
 /** In the order in which they are made. Shrunk plans store the names. */
 export const PART_TABLE: Readonly<Record<string, ScriptedPart>> = {
-  services: {audit: 'locks', afterRun: {stage: 'first'}, run: auditServices},
-  pages: {audit: 'http', afterRun: {stage: 'without alarm'}, run: auditPages},
-  routes: {audit: 'http', afterRun: {stage: 'without alarm'}, run: auditRoutes},
-  'proxy pages': {audit: undefined, afterRun: {stage: 'without alarm'}, run: auditProxyPages},
-  sizes: {audit: 'maintenance', afterRun: {stage: 'without alarm'}, run: auditSizes},
-  tasks: {audit: 'watches', afterRun: {stage: 'without alarm', isChosen: awaitsTasks}, run: auditTasks},
-  purge: {audit: undefined, afterRun: {stage: 'without alarm', isChosen: awaitsTasks}, run: auditPurge},
-  'damaged value': {
-    audit: undefined,
-    afterRun: {
-      stage: 'last',
-      activity: 'the test with a damaged value',
-      isChosen: (auditor) => hasPeers(auditor) && hashCheckOf(auditor) !== undefined,
-      prepare: storeValue,
-    },
-    run: auditDamagedValue,
-  },
-  'damaged files': {
-    audit: undefined,
-    afterRun: {
-      stage: 'last',
-      activity: 'the test with damaged files',
-      isChosen: (auditor) => !hasPeers(auditor) && !awaitsTasks(auditor),
-      prepare: storeValue,
-    },
-    run: auditDamagedFiles,
-  },
-  alone: {
-    audit: 'members',
-    afterRun: {
-      stage: 'last',
-      activity: 'the test without a quorum',
-      isChosen: (auditor) => hasPeers(auditor) && !awaitsTasks(auditor),
-      prepare: logInBeforeLoss,
-    },
-    run: auditLoneMember,
-  },
+  services: {audit: 'locks', afterRun: 'first', run: auditServices},
+  pages: {audit: 'http', afterRun: 'without alarm', run: auditPages},
+  routes: {audit: 'http', afterRun: 'without alarm', run: auditRoutes},
+  'proxy pages': {afterRun: 'without alarm', run: auditProxyPages},
+  sizes: {audit: 'maintenance', afterRun: 'without alarm', run: auditSizes},
+  tasks: {audit: 'watches', afterRun: 'without alarm', isChosen: awaitsTasks, run: auditTasks},
+  purge: {afterRun: 'without alarm', isChosen: awaitsTasks, run: auditPurge},
+  'damaged value': {afterRun: 'last', isChosen: comparesHashes, run: auditDamagedValue},
+  'damaged files': {afterRun: 'last', isChosen: damagesFiles, run: auditDamagedFiles},
+  alone: {audit: 'members', afterRun: 'last', isChosen: losesQuorum, run: auditLoneMember},
+  shutdown: {afterRun: 'last', run: shutDown},
   downgrade: {audit: 'members', run: auditDowngradeJob},
 };

@@ -41,7 +41,7 @@ function* deliverEvent(trial: Trial): Fiber<void> {
     yield* ask(trial, 'KV/Range', {key});
     const create = watchCreateRequest.make({key});
     const {first, stream} = yield* ask<Opened<WatchResponse>>(trial, 'Watch/Watch', {create});
-    if (first.canceled && trial.auditor.followsRun) throw new Untestable('the watch was rejected');
+    if (first.canceled && trial.auditor instanceof AuditorAfterRun) throw new Untestable('the watch was rejected');
     yield* ask(trial, 'KV/Put', {key});
     trial.rpc = 'Watch/Watch';
     if ((yield* until(stream.receive)).kind === 'message') return;
@@ -111,7 +111,7 @@ export function* auditServices(auditor: Auditor): Fiber<void> {
   const grants = voters.slice(0, 1).map((member) => trialOf(member, 'Lease', grantLeases));
   const all = voters.flatMap((member) => Object.entries(SERVICES).map((entry) => trialOf(member, ...entry)));
   if (yield* complete(auditor, grants)) yield* complete(auditor, all);
-  if (auditor.followsRun) return;
+  if (auditor instanceof AuditorAfterRun) return;
   // A later audit of the plan knows all leases and keys.
   auditor.close();
   for (const id of LEASES) yield* auditor.ask('Lease/LeaseRevoke', {id});
