@@ -158,6 +158,8 @@ describe('a member without a quorum', () => {
   /** It names a leader for some time, and then answers the calls that `answers` accepts. */
   function failuresOf({electionUs = SECOND, leaderUs = 2 * electionUs, answers = isLocal}) {
     function answer(rpc, call) {
+      // The peers still run.
+      if (call.nowUs < SECOND / 10) return {};
       if (rpc === 'Maintenance/Status') return {leader: call.nowUs < leaderUs ? '1' : NO_MEMBER};
       return answers(rpc, call) ? {} : ERR_TIMEOUT;
     }
