@@ -4,7 +4,6 @@ import {Signal} from '../../base/env/fiber.ts';
 import {NO_MEMBER} from '../../base/ids.ts';
 import {Random} from '../../base/random.ts';
 import {rpcNameOf} from '../../base/rpcs.ts';
-import {curl} from '../../cluster/protocol/etcdctl/commands.ts';
 import {waitsFor} from '../../cluster/setup/waits.ts';
 import {ERR_NO_SPACE, ERR_TIMEOUT, ERR_USER_EMPTY} from '../../server-core/rpctypes/errors.ts';
 import {Bench} from '../../sim/testing/run-fibers.ts';
@@ -18,10 +17,17 @@ import {PART_TABLE} from './part-table.ts';
 import {auditPages} from './probes.ts';
 import {shutDown} from './shutdown.ts';
 
-vi.mock('../../cluster/protocol/etcdctl/commands.ts', {spy: true});
-vi.mock('./part-table.ts', () => ({PART_TABLE: {}}));
-afterEach(() => {
+const ROWS = {...PART_TABLE};
+
+function setTable(rows) {
   for (const name of Object.keys(PART_TABLE)) delete PART_TABLE[name];
+  Object.assign(PART_TABLE, rows);
+}
+
+// Quick tests share their modules.
+afterEach(() => {
+  vi.restoreAllMocks();
+  setTable(ROWS);
 });
 
 const SECOND = 1_000_000;
@@ -35,7 +41,7 @@ function* atOnce(value) {
 function clusterWith({answer, status = () => 200, electionUs = SECOND, voters = ['m1'], spec, exits = true}) {
   const bench = new Bench();
   const {clock} = bench;
-  vi.mocked(curl).mockImplementation((_, __, path) => atOnce({status: status(path)}));
+  vi.spyOn(Auditor.prototype, 'awaitPage').mockImplementation((_, path) => atOnce({status: status(path)}));
   vi.spyOn(Auditor.prototype, 'clientOf').mockImplementation(({token}) => ({
     call(call) {
       const given = answer(rpcNameOf(call.method), {...call, token, nowUs: clock.monotonicUs()});
@@ -85,7 +91,7 @@ function findingsOf(part, script) {
 
 /** Makes a whole examination with one part. */
 function outcomeOf(stage, run, script) {
-  PART_TABLE.part = {afterRun: stage, run};
+  setTable({part: {afterRun: stage, run}});
   const {bench, examining, cluster} = clusterWith(script);
   bench.finish(auditAfterRun(examining, cluster));
   const {findings, leftOut} = examining.result;

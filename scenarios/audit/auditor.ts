@@ -16,7 +16,7 @@ import {RecordedClient} from '../../cluster/evidence/recorded-client.ts';
 import {callOf, outcomeOf} from '../../cluster/evidence/translate.ts';
 import type {OperatedCluster} from '../../cluster/operator/audit-step.ts';
 import type {StartSpec} from '../../cluster/port.ts';
-import {clientAddress, curl} from '../../cluster/protocol/etcdctl/commands.ts';
+import {clientAddress, curl, type HttpAnswer} from '../../cluster/protocol/etcdctl/commands.ts';
 import {settingsOfMember} from '../../cluster/setup/member-settings.ts';
 import {AUDIT_SYNC_KEY, type AuditSettings, requestTimeoutUsOf} from '../../cluster/setup/steps/audit-settings.ts';
 import type {Step} from '../../cluster/setup/steps/steps.ts';
@@ -246,6 +246,14 @@ export class Auditor {
   *metrics(member: string, names: readonly string[]): Fiber<number[]> {
     const lines = (yield* curl(this.env, member, '/metrics'))?.body.split('\n') ?? [];
     return names.map((name) => Number(lines.find((line) => line.startsWith(`${name} `))?.slice(name.length)));
+  }
+
+  /** Repeats the request until the member answers. It is still open when the patience ends, so that its goroutine can be seen. */
+  *awaitPage(member: string, path: string): Fiber<HttpAnswer> {
+    for (; ; yield* this.sleep(RETRY_US)) {
+      const answer = yield* curl(this.env, member, path, {timeoutUs: 2 * this.cluster.waits.patienceUs});
+      if (answer !== undefined) return answer;
+    }
   }
 
   /** Opens a stream; it lasts until the round ends. */

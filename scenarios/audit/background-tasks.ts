@@ -15,7 +15,6 @@ import {unfinishedAmong} from './at-once.ts';
 import type {Auditor} from './auditor.ts';
 import {AuditorAfterRun} from './auditor-after-run.ts';
 import {OK} from './expect.ts';
-import {awaitPage} from './http-response.ts';
 import {snapshotsIn, wholeWal} from './member-wal.ts';
 import type {Opened} from './streamed-call.ts';
 
@@ -126,7 +125,7 @@ const leaseIsCheckpointed: Task = function* (auditor, member) {
 const versionsAreSet: Task = function* (auditor, member) {
   const {reportsStorage} = switchesOf(MAINTENANCE_CHANGES, auditor.cluster.specOf(member).release);
   for (; ; yield* auditor.sleep(SECOND_US)) {
-    const {body: text} = yield* awaitPage(auditor, member, '/version');
+    const {body: text} = yield* auditor.awaitPage(member, '/version');
     const minorAt = (field: string): string | undefined => text.match(`"${field}":"(\\d+\\.\\d+)\\.`)?.[1];
     const ofCluster = minorAt('etcdcluster');
     // The storage has no version while the cluster has that of 3.5.

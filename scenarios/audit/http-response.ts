@@ -2,11 +2,11 @@
 
 import type {Fiber} from '../../base/env/fiber.ts';
 import {after} from '../../base/env/fiber.ts';
-import {connectTo, curl, type HttpAnswer} from '../../cluster/protocol/etcdctl/commands.ts';
+import {connectTo, type HttpAnswer} from '../../cluster/protocol/etcdctl/commands.ts';
 import type {HttpHead, HttpPart} from '../../server-core/api/payloads.ts';
 import type {ClientStream} from '../../server-core/client/client-stream.ts';
 import type {HttpRequest} from '../../server-core/v2api/http.ts';
-import {type Auditor, RETRY_US} from './auditor.ts';
+import type {Auditor} from './auditor.ts';
 import {wrongResult} from './expect.ts';
 
 /** GET unless it says otherwise. `us`: how long the member may work on it. */
@@ -72,16 +72,6 @@ export function* requestOf(auditor: Auditor, member: string, {us = 0, ...asked}:
 
 export function* pageOf(auditor: Auditor, member: string, asked: Asked): Fiber<HttpAnswer> {
   return yield* (yield* requestOf(auditor, member, asked)).whole();
-}
-
-/** Repeats the request until the member answers, which it need not do at once after a run. */
-export function* awaitPage(auditor: Auditor, member: string, path: string): Fiber<HttpAnswer> {
-  // A request must still be open when the patience ends, so that its goroutine can be seen.
-  const timeoutUs = 2 * auditor.cluster.waits.patienceUs;
-  for (; ; yield* auditor.sleep(RETRY_US)) {
-    const answer = yield* curl(auditor.env, member, path, {timeoutUs});
-    if (answer !== undefined) return answer;
-  }
 }
 
 /** A body that is no JSON is returned as it is, so that a comparison shows it. */

@@ -13,7 +13,7 @@ import {LISTENER_PORTS} from '../../server-core/server/listeners.ts';
 import {type Auditor, RETRY_US} from './auditor.ts';
 import type {AuditorAfterRun} from './auditor-after-run.ts';
 import {expectEqual} from './expect.ts';
-import {awaitPage, jsonOf, NOT_FOUND, pageOf} from './http-response.ts';
+import {jsonOf, NOT_FOUND, pageOf} from './http-response.ts';
 
 export type AlarmName = 'NOSPACE' | 'CORRUPT';
 
@@ -33,7 +33,7 @@ export function* auditPages(auditor: Auditor): Fiber<void> {
   const late = after(auditor.env.clock, waits.patienceUs);
   for (const path of ['/health', '/version', ...(hasProbes ? ['/livez', '/readyz'] : [])]) {
     for (; ; yield* auditor.sleep(RETRY_US)) {
-      const {status} = yield* awaitPage(auditor, member, path);
+      const {status} = yield* auditor.awaitPage(member, path);
       if (status === 200) break;
       if (status === NOT_FOUND || late.ready()) return auditor.report(finding('route-fails', {member, path, status}));
     }

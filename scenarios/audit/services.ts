@@ -8,7 +8,6 @@ import {type WatchResponse, watchCreateRequest} from '../../server-core/etcdserv
 import {unfinishedAmong} from './at-once.ts';
 import type {Auditor, Rpc} from './auditor.ts';
 import {AuditorAfterRun, Untestable} from './auditor-after-run.ts';
-import {awaitPage} from './http-response.ts';
 import type {Opened} from './streamed-call.ts';
 
 /** Until the second caller of a lock waits. */
@@ -66,7 +65,7 @@ function* useMaintenance(trial: Trial): Fiber<void> {
 
 function getHealth(trial: Trial): Fiber<unknown> {
   trial.rpc = 'GET /health';
-  return awaitPage(trial.auditor, trial.member, '/health');
+  return trial.auditor.awaitPage(trial.member, '/health');
 }
 
 /** A member that hangs in one service often hangs in those that need it, so those come later. The watch has KV's write. */
