@@ -4,13 +4,14 @@
 import {type Fiber, until} from '../../base/env/fiber.ts';
 import {serviceHangs} from '../../checkers/processes/hangs.ts';
 import type {LockResponse} from '../../server-core/etcdserverpb/concurrency-messages.ts';
+import type {RangeResponse} from '../../server-core/etcdserverpb/types.ts';
 import {type WatchResponse, watchCreateRequest} from '../../server-core/etcdserverpb/watch-messages.ts';
 import {unfinishedAmong} from './at-once.ts';
 import type {Auditor, Rpc} from './auditor.ts';
 import {AuditorAfterRun, Untestable} from './auditor-after-run.ts';
 import type {Opened} from './streamed-call.ts';
 
-/** Until the second caller of a lock waits. */
+/** Until the second caller of a lock has its key, and again until it waits. */
 const QUEUE_US = 40_000;
 /** No plan uses these ids. */
 const LEASES = ['0000065dd0837001', '0000065dd0837002'] as const;
@@ -48,14 +49,19 @@ function* deliverEvent(trial: Trial): Fiber<void> {
 }
 
 function* handOverLock(trial: Trial): Fiber<void> {
-  const {auditor} = trial;
-  const lock = (lease: string) => ask<LockResponse>(trial, 'Lock/Lock', {name: keyOf(trial), lease});
+  const {auditor, member} = trial;
+  const name = keyOf(trial);
+  const lock = (lease: string) => ask<LockResponse>(trial, 'Lock/Lock', {name, lease});
   const {key} = yield* lock(LEASES[0]);
-  const handedOver = auditor.beside(lock(LEASES[1]));
+  const waiter = auditor.start(lock(LEASES[1]));
+  // On a slow disk, the lock would otherwise be free before the second caller has its key.
+  const queue = {key: `${name}/`, rangeEnd: `${name}0`};
+  do yield* auditor.sleep(QUEUE_US);
+  while (!waiter.fiber.ended.ready() && (yield* auditor.ask<RangeResponse>('KV/Range', queue, {member})).count < 2);
   yield* auditor.sleep(QUEUE_US);
   yield* ask(trial, 'Lock/Unlock', {key});
   trial.rpc = 'Lock/Lock';
-  yield* handedOver();
+  yield* waiter.awaited();
 }
 
 function* useMaintenance(trial: Trial): Fiber<void> {
