@@ -710,3 +710,22 @@ describe('a damaged database', () => {
       expect(planOf('damaged-database', {seed}).cluster.flags['auto-compaction-retention']).toBe('0');
   });
 });
+
+test('no finding if a transaction deletes a key and creates it again, so that the event has no previous pair', () => {
+  const deletion = {request_delete_range: {key: 'y', range_end: '\0'}};
+  const calls = [
+    {op: 'call', rpc: 'KV/Put', request: {key: 'z', value: '1'}},
+    {op: 'send', rpc: 'Watch/Watch', stream: 1, request: {create_request: {key: 'z', prev_kv: true}}},
+    {op: 'sleep', us: 200_000},
+    {op: 'call', rpc: 'KV/Txn', request: {success: [deletion, {request_put: {key: 'z', value: '2'}}]}},
+  ];
+  const plan = {
+    cluster: {memberCount: 1, release: '3.7.5'},
+    traffic: {...FEW, watcherCount: 0},
+    requests: [{atUs: 2 * S, target: ALL, calls}],
+    safetyUs: 3 * S,
+  };
+  passUntil(plan, ({watches = []}) =>
+    watches.some(({entries}) => entries.some((entry) => entry.kind === 'events' && entry.events.length === 2)),
+  );
+});

@@ -65,6 +65,8 @@ function prevFault(
   if (truth.isPartial) return undefined;
   if (prevKv === undefined) {
     if (watch.request.prevKv !== true || truth.prevKv === undefined || compactions === undefined) return undefined;
+    // A transaction can delete a key and create it again. etcd: serverWatchStream.sendLoop, IsCreateEvent.
+    if (isCreate(truth)) return undefined;
     // The server reads the previous pair at modRevision - 1 when it sends the event. That fails after a compaction above it.
     if (compactions.some((compaction) => compaction.revision >= modRevision && compaction.atUs <= atUs))
       return undefined;
