@@ -3,8 +3,8 @@
 import {SECOND_US} from '../../base/time-units.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import {newestFrom} from '../../server-core/release/released.ts';
-import {crashAt} from '../operations/chain-steps.ts';
 import {leader, NO_WEIGHTS} from '../search/draw.ts';
+import {crashAt} from '../search/space/failpoints.ts';
 import {STATES} from '../search/space/states.ts';
 import {named} from '../search/space/targets.ts';
 import {Visit} from '../search/space/visit.ts';

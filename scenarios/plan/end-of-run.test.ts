@@ -9,8 +9,7 @@ import {encodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {WatchLog, WatchLogEntry} from '../../history/watch-log.ts';
 import {audits} from '../catalog/audits.ts';
-import {chains, interruptions} from '../catalog/chains.ts';
-import {shapes} from '../catalog/shapes.ts';
+import {chains} from '../catalog/chains.ts';
 import {SCENARIOS} from '../catalog.ts';
 import {planOf, runScenario} from '../run-scenario.ts';
 import {passUntil, reaches, runUntil} from '../testing/plans.ts';
@@ -20,14 +19,13 @@ const checksOf = (record: RunRecord) => checkHistory(encodeRunRecord(record), {p
 test('every scenario has between 0 and 3 watchers, drawn from the seed, and more only if a member is cut off from its peers', () => {
   // Leases need a long run without other clients; chains, failpoints and rare faults need the same clients each time; clients of the v2 API replace them.
   const fixed = [
-    ...[...chains, ...shapes, ...interruptions].map(({name}) => name),
+    ...chains.map(({name}) => name),
     'long-leases',
     'failpoints',
     'rare-elections',
     'rare-faults',
     'rare-setups',
     'search',
-    'chain-drawn',
     'upgrade-from-0.4',
     'upgrade-from-2',
     'v2-clients',

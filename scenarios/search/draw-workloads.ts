@@ -67,7 +67,7 @@ export function undrawnWorkloads(plan: Plan): TrafficName[] {
   return quotaFillers === undefined && alarmEndsPermissions(releases) ? ['users-without-space'] : [];
 }
 
-export const alarmEndsPermissions = (releases: readonly string[]): boolean =>
+const alarmEndsPermissions = (releases: readonly string[]): boolean =>
   releases.some((release) => switchesOf(MAINTENANCE_CHANGES, release).bypassesAuthDuringAlarm);
 
 /** Small enough for a run of seconds. */

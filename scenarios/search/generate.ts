@@ -13,10 +13,11 @@ import {hasFlagNamed} from '../../server-core/release/flags.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import {rollingSteps, swapSteps} from '../operations/paths.ts';
 import {restoreUnder} from '../operations/ways-back.ts';
-import type {Plan} from '../plan/plan-schema.ts';
+import {type Plan, releasesOf} from '../plan/plan-schema.ts';
 import {missingRestoreTool} from '../plan/setup-problem.ts';
 import {constrained} from './constraints.ts';
 import {withFlags} from './draw-flags.ts';
+import {type Order, writeOrder} from './order.ts';
 import type {PlanPart, Redrawn} from './recipe.ts';
 import {type Mix, Sampler} from './sample.ts';
 import {call, put} from './space/calls.ts';
@@ -43,6 +44,12 @@ export interface ListedMix extends Mix {
   readonly topics?: Percents<TopicName>;
   /** Some runs on binaries go through etcd's client or a proxy. */
   readonly hasIntermediaries?: boolean;
+  /** In place of drawn situations. It needs an operator. */
+  readonly order?: Order;
+  /** The percentage of runs with authentication. */
+  readonly usersPercent?: number;
+  /** Changes the drawn cluster and steady clients, before the situations are written. */
+  readonly adjust?: (plan: Plan) => Plan;
 }
 
 /** What is decided before the tables are. */
@@ -143,7 +150,7 @@ function withScript(plan: Plan, {steps, faults, requests}: Script, engine: Engin
 }
 
 /** Returns the time at which the first leases and users exist. */
-function write(scene: Sampler, {safetyUs}: Plan, frame: Frame, hasUsers: boolean): number {
+function write(scene: Sampler, {safetyUs}: Plan, frame: Frame, hasUsers: boolean, order?: Order): number {
   const {releases} = frame;
   const {script, random, electionUs} = scene;
   // By then the members have a leader.
@@ -152,7 +159,13 @@ function write(scene: Sampler, {safetyUs}: Plan, frame: Frame, hasUsers: boolean
   const leases = [0, 1].map(
     (slot) => ({...call('Lease/LeaseGrant', {TTL: 600}), bind: {kind: 'lease', slot}}) as const,
   );
-  script.add(sent(0, named('m1'), [...leases, put(random), ...(hasUsers ? setUpUsers(random) : [])]));
+  script.add(
+    sent(0, named(must(script.up[0], 'a member runs')), [
+      ...leases,
+      put(random),
+      ...(hasUsers ? setUpUsers(random) : []),
+    ]),
+  );
   script.wait(hasUsers ? SET_UP_US : SET_UP_US / 10);
   const readyUs = script.nowUs;
   if (frame.origin !== undefined) {
@@ -160,6 +173,10 @@ function write(scene: Sampler, {safetyUs}: Plan, frame: Frame, hasUsers: boolean
     script.step(...rollingSteps(script.release, {order: script.up, how: 'kill', leaderLast: false, downUs: 0}));
   }
   script.add(...probes(scene, hasUsers), ...(oneIn(random, 3) ? shortLease(scene, RENEWAL_COUNT).moves : []));
+  if (order !== undefined) {
+    writeOrder(scene, order, releases[1]);
+    return readyUs;
+  }
   // Each upgrade is a part too.
   const partCount = 2 * releases.length - 1;
   const partUs = (safetyUs - script.nowUs) / partCount;
@@ -183,15 +200,19 @@ function write(scene: Sampler, {safetyUs}: Plan, frame: Frame, hasUsers: boolean
   return readyUs;
 }
 
-/** `base` has the members and the length. */
+/** `base` has the members, the length, and the steps of the cluster's history. */
 export function generatePlan(base: Plan, mix: ListedMix, frame: Frame, random: Random): Plan {
   const {releases, engine, hasOperator, redrawn} = frame;
   const streamOf = (part: PlanPart, name: string = part): Random => random.stream(`${name}${redrawn?.[part] ?? ''}`);
-  const hasUsers = random.below(100) < USERS_PERCENT && canLogIn(base, frame) && allowsUsers(frame.through?.package);
+  const hasUsers =
+    random.below(100) < (mix.usersPercent ?? USERS_PERCENT) &&
+    canLogIn(base, frame) &&
+    allowsUsers(frame.through?.package);
   const canInject = (kind: Fault['kind']): boolean => obstacleTo({kind}, engine) === undefined;
   const topics = fewOf(FEW.topics, TOPICS, streamOf('topics'), mix.topics);
   if (hasUsers) topics.push(random.pick(['permissions', 'permissions', 'users', 'logins']));
-  const situations = drawSituations(base, mix, frame, hasUsers, streamOf('situations'));
+  const order = mix.order?.filter((name) => hasUsers || SITUATIONS[name].needs?.includes('users') !== true);
+  const situations = order ?? drawSituations(base, mix, frame, hasUsers, streamOf('situations'));
   const entries = [...topics.map((name) => TOPICS[name]), ...situations.map((name) => SITUATIONS[name])];
   // One member costs a third of three.
   const needsPeers = hasOperator || situations.some((name) => SITUATIONS[name].needs?.includes('peers'));
@@ -202,7 +223,7 @@ export function generatePlan(base: Plan, mix: ListedMix, frame: Frame, random: R
     streamOf('faults'),
   );
   const wishes: Wishes = {
-    releases: frame.origin === undefined ? releases : [frame.origin, ...releases],
+    releases: [...new Set([frame.origin ?? [], releasesOf(base), releases].flat())],
     entries,
     hasUsers,
     hasOperator,
@@ -211,12 +232,13 @@ export function generatePlan(base: Plan, mix: ListedMix, frame: Frame, random: R
     ...base,
     cluster: {...base.cluster, memberCount, release: must(wishes.releases[0], 'a run has a release')},
   };
-  const plan = configured(founded, wishes, engine, random.stream('configuration'));
+  const drawn = configured(founded, wishes, engine, random.stream('configuration'));
+  const plan = mix.adjust?.(drawn) ?? drawn;
   const features = {...commonFeatures(releases, memberCount, random.below(2)), largeValues: false};
   const streamsRanges = releases.every((release) => isServed(release, '/etcdserverpb.KV/RangeStream'));
   const calls = callDrawer(topics, features, {hasUsers, streamsRanges}, streamOf('calls'));
   const script = new Script(plan, hasOperator ? 'all' : 'faults and requests', streamOf('moves'));
-  const readyUs = write(new Sampler(script, {faults, situations, calls}), plan, frame, hasUsers);
+  const readyUs = write(new Sampler(script, {faults, situations, calls}), plan, frame, hasUsers, order);
   const safetyUs = frame.hasFixedLength ? plan.safetyUs : script.nowUs;
   const written = withScript(
     {

@@ -42,6 +42,7 @@ export class Sampler implements Scene {
   private readonly excluded = new Set<SituationName>();
   /** What each situation that lasts admits, the outermost first. */
   private readonly admitted: NonNullable<Situation['admits']>[] = [];
+  private readonly machinesBefore: number;
   private favourite: string;
 
   constructor(script: Script, swarm: Swarm) {
@@ -51,6 +52,7 @@ export class Sampler implements Scene {
     this.targets = swarm.targets ?? ANY_TARGETS;
     this.calls = swarm.calls ?? (() => []);
     this.swarm = swarm;
+    this.machinesBefore = script.machineCount;
     this.favourite = script.leader;
   }
 
@@ -93,6 +95,11 @@ export class Sampler implements Scene {
     this.write(name);
   }
 
+  /** Writes this situation, unless an earlier one has left too few voters. */
+  take(name: SituationName, member: string): void {
+    if (SITUATIONS[name].needs?.includes('peers') !== true || this.has('peers')) this.write(name, member);
+  }
+
   /** Writes the situations that come last. */
   finish(): void {
     for (const name of this.swarm.situations)
@@ -103,13 +110,13 @@ export class Sampler implements Scene {
     return (SITUATIONS[name].needs ?? []).every((need) => this.has(need));
   }
 
-  private write(name: SituationName): void {
+  private write(name: SituationName, member?: string): void {
     const {script, excluded} = this;
     const entry = SITUATIONS[name];
     const isProcedure = entry.needs?.includes('operator') === true;
     excluded.add(name);
     if ('draw' in entry) writeEpisode(this, entry.draw(this));
-    else explore(this, entry);
+    else explore(this, entry, member);
     // Steady clients go on by themselves, so their situations may overlap.
     if (script.contents !== 'faults' && this.admitted.length === 0) script.settle();
     if (isProcedure && this.admitted.length === 0) script.step({kind: 'wait-healthy'});
@@ -126,7 +133,7 @@ export class Sampler implements Scene {
     const isLenient = script.cluster.flags['strict-reconfig-check'] === 'false';
     if (need === 'no strict check') return isLenient;
     if (need !== 'operator') return true;
-    const hasMachines = Number(script.newName.slice(1)) <= script.cluster.memberCount + MACHINES_MAX;
+    const hasMachines = script.machineCount < this.machinesBefore + MACHINES_MAX;
     return hasMachines && admitted.every((what) => what === 'procedures' && isLenient);
   }
 }

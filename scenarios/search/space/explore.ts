@@ -53,10 +53,9 @@ function strike(scene: Scene, {failpoints, moments = []}: Situation, member: str
   return withAftermath(scene, [...(fault === undefined ? [] : aimed(fault)), ...timed(company())]);
 }
 
-export function explore(scene: Scene, situation: Situation): void {
+export function explore(scene: Scene, situation: Situation, member = scene.member()): void {
   const {script, random, electionUs} = scene;
   const {admits, needs = []} = situation;
-  const member = scene.member();
   // Most crashes hit a follower, because an election takes longer than any situation.
   const role = situation.role ?? (admits === undefined || oneIn(random, 4) ? undefined : 'follower');
   if (role !== undefined) giveRole(script, {...situation, role}, member);

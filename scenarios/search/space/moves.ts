@@ -6,7 +6,7 @@ import {type Fault, faultSchema} from '../../../cluster/control/faults/fault-sch
 import {FAULT_SETTINGS, type FaultSetting} from '../../../cluster/control/faults/fault-settings.ts';
 import type {Move, MoveOf} from '../../../cluster/probes/experiments/experiment-schema.ts';
 import {SETTLE_US} from '../../../cluster/probes/experiments/trial.ts';
-import type {Step} from '../../../cluster/setup/steps/steps.ts';
+import type {Step, StepOf} from '../../../cluster/setup/steps/steps.ts';
 import {describeStep} from '../../../history/operator-step.ts';
 import {call} from './calls.ts';
 import {ALL, named} from './targets.ts';
@@ -52,6 +52,15 @@ export function faultOf(kind: Fault['kind'], who: string): Move {
   const fault = faultSchema.parse({kind, atUs: 0, durationUs: 0, target, ...Object.fromEntries(defaults), ...own});
   return {do: 'fault', name: `${NOUNS[kind] ?? `the fault ${kind}`} of ${who}`, fault};
 }
+
+export const wait = (us: number): Step => ({kind: 'wait', us});
+
+/** The operator does not wait for the response, and the request times out after 2 s. */
+export const send = (
+  action: StepOf<'send'>['action'],
+  member: string,
+  settings: Partial<Pick<StepOf<'send'>, 'us' | 'count' | 'to'>> = {},
+): Step => ({kind: 'send', member, action, us: 2_000_000, ...settings});
 
 export const moveOfStep = (step: Step): Move => ({do: 'step', name: `the step \`${describeStep(step)}\``, step});
 

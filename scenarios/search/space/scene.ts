@@ -52,7 +52,7 @@ export interface Cast {
   /** More entries than the log keeps. */
   readonly backlog: Move;
   readonly hasOperator: boolean;
-  /** The search draws one of these forms. Experiments and chains take the first. */
+  /** The search draws one of these forms. Experiments take the first. */
   choose<const Form>(usual: Form, ...others: Form[]): Form;
 }
 

@@ -14,6 +14,8 @@ import {isFault, LEADER, named, sent, type Timed} from './targets.ts';
 
 /** What a step or a transfer of the leadership takes, roughly. */
 const STEP_US = 40_000;
+/** Enough for a few requests of each steady client. */
+const SERVES_US = 300_000;
 
 /** `faults` leaves all requests to steady clients, so it works on every release, beside a user's program and in a served cluster. */
 export type Contents = 'faults' | 'faults and requests' | 'all';
@@ -67,9 +69,14 @@ export class Script {
     return votersAfter(initialNames(this), this.steps).length;
   }
 
+  /** With those that were removed. */
+  get machineCount(): number {
+    return this.cluster.memberCount + joiningNames(this.steps, initialNames(this)).length;
+  }
+
   /** A name that no member has had. */
   get newName(): string {
-    return `m${this.cluster.memberCount + joiningNames(this.steps, initialNames(this)).length + 1}`;
+    return `m${this.machineCount + 1}`;
   }
 
   /** Their times count from now. */
@@ -120,6 +127,16 @@ export class Script {
     const targetID = reference({$: 'member', index: initialNames(this).indexOf(member)});
     this.add(sent(0, LEADER, [call('Maintenance/MoveLeader', {targetID})]));
     this.wait(STEP_US);
+  }
+
+  /**
+   * The member must catch up, answer for the past, and lead. One that has rebuilt its state wrongly often does no harm
+   * until then, or until it sends a snapshot to the next one that was away.
+   */
+  examine(member: string, servesUs = SERVES_US): void {
+    this.step({kind: 'read-history', member});
+    this.lead(member);
+    this.wait(servesUs);
   }
 
   /** A member leads that will cut its log, so that a follower which falls behind needs a snapshot. It is none of these. */

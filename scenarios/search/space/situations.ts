@@ -1,9 +1,6 @@
-// scenarios/search/space/situations.ts: the one table of situations. The search, the scenarios with steady clients and the chains draw
-// from it. The experiments and the differential test enumerate its states and procedures.
+// scenarios/search/space/situations.ts: the one table of situations. The search and its presets draw from it.
+// The experiments and the differential test enumerate its states and procedures.
 
-import {must} from '../../../base/assert.ts';
-import type {Fault} from '../../../cluster/control/faults/fault-schema.ts';
-import {FAILPOINT_NAMES, type FailpointName} from '../../../server-core/release/failpoints.ts';
 import {manyLeases, manyStreams, manyWaiters, manyWatches} from './crowds.ts';
 import {
   faultInState,
@@ -16,14 +13,13 @@ import {
   repeatedAppends,
   totalPartition,
 } from './disturbances.ts';
-import {atFailpoint, drawFault} from './faults.ts';
+import {anyFailpoint, crashAtEach, overtakeEach, slowPlaces} from './failpoints.ts';
 import {busyClients, longHistory, manyKeys, shortLease, slowReader} from './loads.ts';
+import {loseMessages} from './losses.ts';
 import {PROCEDURES} from './procedures.ts';
 import {blockedLog, earlyShutdown, failingReads, slowExit, tornChanges} from './process-situations.ts';
 import type {Entry, Episode, Scene, Situation} from './scene.ts';
 import {STATES} from './states.ts';
-import {LEADER, named} from './targets.ts';
-import {Visit} from './visit.ts';
 import {WORKS} from './works.ts';
 
 /** An entry whose moves need their times. */
@@ -31,29 +27,18 @@ export interface TimedEntry extends Entry {
   readonly draw: (scene: Scene) => Episode;
 }
 
-/** The first situation that leads to the failpoint. Undefined: none does. */
-export const situationAt = (name: FailpointName): Situation | undefined =>
-  [...Object.values<Situation>({...STATES, ...WORKS}), PROCEDURES['new peer URL']].find(({failpoints}) =>
-    failpoints?.test(name),
-  );
+/** It writes its own steps, and so has no moves that need times. */
+const scripted = (write: (scene: Scene) => void): TimedEntry => ({
+  percent: 0,
+  needs: ['operator', 'peers', 'whole cluster', 'snapshots'],
+  draw: (scene) => {
+    write(scene);
+    return {moves: [], lengthUs: 0};
+  },
+});
 
-/** A member crashes, waits or returns an error at any failpoint. Steady clients take some time to lead there. */
-function anyFailpoint(scene: Scene): Episode {
-  const {random, script, electionUs} = scene;
-  const isReached = (situation?: Situation): boolean =>
-    situation !== undefined && situation.needs?.includes('operator') !== true;
-  const name = random.pick(FAILPOINT_NAMES.filter((one) => isReached(situationAt(one))));
-  const situation = must(situationAt(name), 'the failpoint has a situation');
-  const member = script.other();
-  const lengthUs = 3 * electionUs;
-  const drawn: Fault = {
-    ...drawFault('failpoint', situation.role === 'leader' ? LEADER : named(member), scene),
-    durationUs: lengthUs,
-  };
-  new Visit(script, situation, member).enter().leave(() => script.add(atFailpoint(drawn, name, random)));
-  return {moves: [], lengthUs};
-}
-
+/** A compaction has several batches, and still reaches its end while a fault waits there. */
+const FEW_BATCHES = {'compaction-batch-limit': ['10']} as const;
 const OF_PROCESS = {needs: ['binary'], comesLast: true} as const;
 const CROWD = {...OF_PROCESS, needs: ['binary', 'room']} as const;
 const OF_MEMBERS = {
@@ -93,6 +78,11 @@ const TIMED = {
   'any failpoint': {percent: 0, draw: anyFailpoint},
   'repeated appends': {percent: 0, draw: repeatedAppends},
   'long partition': {percent: 0, comesOnce: true, draw: longPartition},
+  // These are only for presets with an order.
+  'slow places': scripted(slowPlaces),
+  'crash at each failpoint': {...scripted(crashAtEach), flags: FEW_BATCHES},
+  'overtaken work': {...scripted(overtakeEach), flags: FEW_BATCHES},
+  'lost messages': scripted(loseMessages),
 } as const satisfies Record<string, TimedEntry>;
 
 export type SituationName = keyof (typeof STATES & typeof PROCEDURES & typeof WORKS & typeof TIMED);

@@ -105,6 +105,17 @@ function ofHistory(random: Random): PlannedCall[] {
   ]);
 }
 
+/** Each way to read keys that exist. Drawn ranges and transactions often find none, or also write. */
+function ofReads(random: Random): PlannedCall[] {
+  const keys = {key: 'a', range_end: random.pick(['', USUAL_KEYS.range_end, '\0'])};
+  const range = {...keys, serializable: oneIn(random, 2)};
+  return random.pick<PlannedCall[]>([
+    [call('KV/Range', range)],
+    [call('KV/Txn', {success: [{request_range: range}]})],
+    [endWatches(STREAM_COUNT), watch(STREAM_COUNT, keys), write(random)],
+  ]);
+}
+
 /** A user logs in, perhaps with an earlier token or just after a change of the password, and uses the new token. */
 function ofLogins(random: Random): PlannedCall[] {
   const name = random.pick(['alice', 'bob'] as const);
@@ -193,6 +204,8 @@ export const TOPICS = {
   guards: {percent: 25, make: (features) => (_, random) => ofGuards(features, random)},
   schema: ofSchema(30, false),
   'unnamed values': ofSchema(2, true),
+  /** The presets with an order have it. */
+  reads: {percent: 0, make: () => (_, random) => ofReads(random)},
   /** Runs through a client or a proxy can have these two. */
   'brief watches': {percent: 0, make: () => (_, random) => ofBriefWatches(random)},
   'keep-alives': {percent: 0, make: () => (_, random) => ofKeepAlives(random)},

@@ -1,12 +1,13 @@
-// scenarios/operations/losses.ts: what a member sends by itself is lost while the leader stays: proposals, snapshots, entries. It must send them again.
+// scenarios/search/space/losses.ts: what a member sends by itself is lost while the leader stays: proposals, snapshots, entries. It must send them again.
 // A new leader would hide a mistake, because it begins all of that afresh.
-import type {Random} from '../../base/random.ts';
-import type {Fault} from '../../cluster/control/faults/fault-schema.ts';
-import type {Script} from '../search/space/script.ts';
-import {STATES} from '../search/space/states.ts';
-import {named} from '../search/space/targets.ts';
-import {Visit} from '../search/space/visit.ts';
-import {examine, send, wait} from './chain-steps.ts';
+import type {Random} from '../../../base/random.ts';
+import type {Fault} from '../../../cluster/control/faults/fault-schema.ts';
+import {send, wait} from './moves.ts';
+import type {Scene} from './scene.ts';
+import type {Script} from './script.ts';
+import {STATES} from './states.ts';
+import {named} from './targets.ts';
+import {Visit} from './visit.ts';
 
 /** The lease of the step `send` expires after 2 s, and the leader notices that within 500 ms. A transfer lasts for an election timeout. */
 const BEFORE_TRANSFER_US = 1_800_000;
@@ -43,7 +44,7 @@ function dropProposals(script: Script): void {
     {kind: 'traffic', flow: 'resume'},
     {kind: 'read-history', member: leader},
   );
-  examine(script, starting);
+  script.examine(starting);
 }
 
 /** What can happen to the receiver when a snapshot is on its way. */
@@ -78,10 +79,10 @@ function fillWindow(script: Script): void {
   script.add({kind: 'power-off', atUs: 0, target: named(member), durationUs: WINDOW_US});
   script.step(send('put', leader, {count: WINDOW_WRITES}), wait(WINDOW_US));
   script.snapshotSenders.add(leader);
-  examine(script, member);
+  script.examine(member);
 }
 
-export function loseMessages(script: Script): void {
+export function loseMessages({script}: Scene): void {
   script.lead(script.leader);
   for (const part of script.random.shuffle([dropProposals, loseSnapshots, fillWindow])) part(script);
 }
