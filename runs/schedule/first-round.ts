@@ -36,12 +36,22 @@ export class FirstRound {
     const {limitSeconds, usedSeconds} = this.time;
     // The speed of the machine is not known yet.
     if (this.endedWork === 0) return true;
+    const {ofAll, ofLongest} = this.secondsFor(waiting);
+    return usedSeconds() + MARGIN * (ofAll + ofLongest) > PART_OF_TIME * limitSeconds;
+  }
+
+  /** The one that would end after all the others even if it began now. On one thread, there is none. */
+  longestIfLate(waiting: readonly Lane[]): Lane | undefined {
+    const {ofAll, ofLongest} = this.secondsFor(waiting);
+    return ofLongest > ofAll ? waiting.toSorted((a, b) => b.workPerRun - a.workPerRun)[0] : undefined;
+  }
+
+  private secondsFor(waiting: readonly Lane[]): {readonly ofAll: number; readonly ofLongest: number} {
     const works = waiting.map(({workPerRun}) => workPerRun);
     // All threads share the runs, but the longest one has only its own thread.
     // On one thread, the time of the runs is the better measure: the start and the first causes do not come again.
-    const sharedSeconds = Math.min(usedSeconds(), this.runSeconds);
+    const sharedSeconds = Math.min(this.time.usedSeconds(), this.runSeconds);
     const ofAll = (works.reduce((sum, work) => sum + work, 0) * sharedSeconds) / this.endedWork;
-    const ofLongest = (Math.max(0, ...works) * this.runSeconds) / this.endedWork;
-    return usedSeconds() + MARGIN * (ofAll + ofLongest) > PART_OF_TIME * limitSeconds;
+    return {ofAll, ofLongest: (Math.max(0, ...works) * this.runSeconds) / this.endedWork};
   }
 }

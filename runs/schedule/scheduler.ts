@@ -136,20 +136,24 @@ export class Scheduler {
       return [{lane, turn: (used + advance) / source.share(this.runSeconds)}];
     });
     const first = offers.filter(({lane}) => this.isWaiting(lane));
-    const isUrgent =
-      first.length > 0 && this.firstRound?.isUrgent([...this.required].filter((one) => this.isWaiting(one)));
-    return leastOf(isUrgent === true ? first : offers, ({turn}) => turn)?.lane;
+    const waiting = [...this.required].filter((one) => this.isWaiting(one));
+    if (first.length === 0 || this.firstRound?.isUrgent(waiting) !== true)
+      return leastOf(offers, ({turn}) => turn)?.lane;
+    const longest = this.firstRound.longestIfLate(waiting.filter((lane) => this.isReady(lane)));
+    return longest ?? leastOf(first, ({turn}) => turn)?.lane;
   }
 
   private isWaiting(lane: Lane): boolean {
     return this.required.has(lane) && !lane.hasBegun;
   }
 
+  private isReady(lane: Lane): boolean {
+    const run = lane.peek();
+    return run !== undefined && this.parts.canBegin(run);
+  }
+
   private nextLaneOf({lanes, triesAllFirst}: Source): Lane | undefined {
-    const ready = lanes.filter((lane) => {
-      const run = lane.peek();
-      return run !== undefined && this.parts.canBegin(run);
-    });
+    const ready = lanes.filter((lane) => this.isReady(lane));
     const untried = triesAllFirst ? ready.find(({hasBegun}) => !hasBegun) : undefined;
     if (untried !== undefined || ready.length <= 1) return untried ?? ready[0];
     const aims = aimsOf(ready);
