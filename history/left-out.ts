@@ -64,7 +64,7 @@ const CHECKS = {
   ),
   'commit-majority': check('the majority behind each commit', 'the beginning of the log was not seen'),
   model: check('the comparison with the model', 'a log was lost or damaged, or the model cannot execute it'),
-  'model-at-small-limit': check('the comparison with the model', 'a limit of the binary was lowered'),
+  'model-at-small-limit': check('the comparison of responses with the model', 'a limit of the binary was lowered'),
   'model-members': check('the comparison of member lists with the model', 'the members ran several releases'),
   'member-states': check('the state after each entry and restart', NOT_SEEN),
   'applied-log': check('applied entries', NOT_SEEN),

@@ -6,10 +6,12 @@ const LOST = {check: 'durability', rule: 'write-lost'};
 const EXIT = {check: 'panic', rule: 'member-exited'};
 const EXPIRED = {check: 'lease', rule: 'lease-ended-early'};
 
-function judged(found, value, set = ['wal:65536']) {
+const [RESPONSE, DATABASE] = ['response-differs', 'stored-state-differs'].map((rule) => ({check: 'model', rule}));
+
+function judged(found, value, {set = ['wal:65536'], differences = [RESPONSE]} = {}) {
   const timeline = [noteOf(0, 'm1', {kind: 'go-variables', set, missing: []})];
   const findings = [{...found, kind: 'violation', message: 'it broke'}];
-  const record = {timeline, findings, verdict: 'violation', differences: [{check: 'model'}]};
+  const record = {timeline, findings, verdict: 'violation', differences};
   return withSmallLimits(record, {cluster: {loweredLimits: {'wal:65536': value}}});
 }
 
@@ -26,5 +28,13 @@ test.each([
 });
 
 test('a limit that the binary lacks excuses nothing', () => {
-  expect(judged(EXIT, 16, [])).toMatchObject({verdict: 'violation', findings: [{message: 'it broke'}]});
+  expect(judged(EXIT, 16, {set: []})).toMatchObject({verdict: 'violation', findings: [{message: 'it broke'}]});
+});
+
+test.each([
+  [[DATABASE], 'violation', 1],
+  [[RESPONSE, DATABASE], 'unknown', undefined],
+])('an exit after the differences %j is %s', (differences, verdict, keptCount) => {
+  const record = judged(EXIT, 16, {differences});
+  expect([record.verdict, record.differences?.length]).toEqual([verdict, keptCount]);
 });

@@ -22,20 +22,35 @@ function isWrongAtAnySize(finding: Finding, isWaitLowered: boolean): boolean {
   return ['security', 'data'].includes(severityOf(finding)) && !isTimed;
 }
 
+/** A database that lacks what its member has acknowledged is wrong. One that lacks a rejected write is not. */
+function wrongDatabasesIn({differences = []}: RunRecord): Finding[] {
+  const hasRejected = differences.some(({rule}) => rule === 'response-differs');
+  return hasRejected ? [] : differences.filter(({rule}) => rule === 'stored-state-differs');
+}
+
 export function withSmallLimits(record: RunRecord, {cluster: {loweredLimits = {}}}: Plan): RunRecord {
   const set = notesAbout(record.timeline, 'go-variables').flatMap(({about}) => about.set);
   const lowered = Object.entries(loweredLimits).filter(([name]) => set.includes(name));
   if (lowered.length === 0) return record;
   const description = lowered.map(([name, value]) => `the limit ${name} was lowered to ${value}`).join(', and ');
   const isWaitLowered = lowered.some(([, value]) => value >= LOWERED_WAIT_NS_MIN);
-  const findings = record.findings
-    .filter((one) => !isDifference(one))
-    .map((one) =>
-      one.kind === 'violation' && !isWrongAtAnySize(one, isWaitLowered)
-        ? excused(one, {name: 'lowered-limit', description})
-        : {...one, message: `${one.message}; ${description}`},
-    );
+  const databases = wrongDatabasesIn(record);
+  // A member exits when it reads a wrong database.
+  const followsFromDatabase = (one: Finding): boolean => isDifference(one) || checkNamed(one.check).harm === 'exit';
+  const counts = (one: Finding): boolean =>
+    isWrongAtAnySize(one, isWaitLowered) || (databases.length > 0 && followsFromDatabase(one));
+  const judged = (one: Finding): Finding =>
+    one.kind === 'violation' && !counts(one)
+      ? excused(one, {name: 'lowered-limit', description})
+      : {...one, message: `${one.message}; ${description}`};
+  const isKept = (one: Finding): boolean => !isDifference(one) || databases.some(({rule}) => rule === one.rule);
+  const findings = record.findings.filter(isKept).map(judged);
   const {differences: _, leftOut = [], ...rest} = record;
-  const names = leftOut.map(({name}) => name);
-  return {...rest, findings, verdict: verdictOf(findings), leftOut: leftOutOf([...names, 'model-at-small-limit'])};
+  return {
+    ...rest,
+    ...(databases.length > 0 && {differences: databases.map(judged)}),
+    findings,
+    verdict: verdictOf(findings),
+    leftOut: leftOutOf([...leftOut.map(({name}) => name), 'model-at-small-limit']),
+  };
 }
