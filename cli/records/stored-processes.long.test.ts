@@ -59,12 +59,16 @@ test.each([
   expect(readdirSync(at('merged'))).toContain('index.html');
 });
 
+// The leak is a race during the examination, which is no part of the digest. So a replay may need another seed for it.
 test.runIf(binary !== undefined).each(['leak-run.json', 'leak-small.json'])(
-  '%s replays with its digest',
+  'the seed of %s gives its digest, and a replay its leak',
   async (name) => {
-    const path = unpackStored()(`0.8.0/${name}`);
-    const {digest, findings} = jsonIn(path);
+    const at = unpackStored();
+    const path = at(`0.8.0/${name}`);
+    const {seed, digest, findings} = jsonIn(path);
+    await etcdsim('run', '--plan', path, '--seed', `${seed}`, '--binary', binary, '--no-explain', '--out', at('again'));
+    expect(resultsIn(at('again'))).toMatchObject([{digest}]);
     const {status, stdout} = await etcdsim('replay', path, '--binary', binary, '--json');
-    expect([status, JSON.parse(stdout)]).toMatchObject([1, {digest, findings: [{rule: findings[0].rule}]}]);
+    expect([status, JSON.parse(stdout)]).toMatchObject([1, {findings: [{rule: findings[0].rule}]}]);
   },
 );
