@@ -41,7 +41,7 @@ import type {Plan} from './plan.ts';
 import {releasesOf} from './plan.ts';
 import {Run} from './run.ts';
 import {setupProblemOf} from './setup-problem.ts';
-import {withSmallLimits} from './small-limits.ts';
+import {limitsLoweredIn, withSmallLimits} from './small-limits.ts';
 import {tokenTtlOf} from './token-ttl.ts';
 
 /** How a run was started; its record says so. */
@@ -293,7 +293,7 @@ export function recordOf(run: Run, plan: Plan, {seed, plant, overrides = []}: Ru
   });
   const {findings, accepted} = withoutAccepted(found, plan.accept);
   // At a lowered limit, etcd can reject flags that are fine.
-  const obstacle = plan.cluster.loweredLimits === undefined ? port.recorder.obstacle : undefined;
+  const obstacle = limitsLoweredIn(timeline, plan).length === 0 ? port.recorder.obstacle : undefined;
   if (findings.length > 0 && obstacle !== undefined) throw obstacle;
   const [{name: member}] = members.everyone as [Member];
   const notes = accepted.map((text) => ({kind: 'note', atUs: port.nowUs(), member, text}) as const);

@@ -28,9 +28,15 @@ function wrongDatabasesIn({differences = []}: RunRecord): Finding[] {
   return hasRejected ? [] : differences.filter(({rule}) => rule === 'stored-state-differs');
 }
 
-export function withSmallLimits(record: RunRecord, {cluster: {loweredLimits = {}}}: Plan): RunRecord {
-  const set = notesAbout(record.timeline, 'go-variables').flatMap(({about}) => about.set);
-  const lowered = Object.entries(loweredLimits).filter(([name]) => set.includes(name));
+/** Those of the plan's limits that a binary of the run has. */
+export function limitsLoweredIn(timeline: RunRecord['timeline'], {cluster}: Plan): [name: string, value: number][] {
+  if (cluster.loweredLimits === undefined) return [];
+  const set = notesAbout(timeline, 'go-variables').flatMap(({about}) => about.set);
+  return Object.entries(cluster.loweredLimits).filter(([name]) => set.includes(name));
+}
+
+export function withSmallLimits(record: RunRecord, plan: Plan): RunRecord {
+  const lowered = limitsLoweredIn(record.timeline, plan);
   if (lowered.length === 0) return record;
   const description = lowered.map(([name, value]) => `the limit ${name} was lowered to ${value}`).join(', and ');
   const isWaitLowered = lowered.some(([, value]) => value >= LOWERED_WAIT_NS_MIN);

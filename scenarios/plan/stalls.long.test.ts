@@ -38,6 +38,11 @@ test.runIf(hasAll && process.arch === 'x64')('an exit at a lowered constant is n
   expect(findings[0].message).toContain('the limit embed:50000 was lowered to 16');
 });
 
+test.runIf(hasAll)('a limit that the binary lacks does not turn rejected flags into a failure', () => {
+  const cluster = {loweredLimits: {'embed:70000': 16}, goVariables: {'embed:50000': 16}};
+  expect(() => run('3.7.5', [], cluster)).toThrow(/rejects its flags/);
+});
+
 describe.runIf(hasAll)('stalls', () => {
   test.each(['3.4.23', '3.5.16', '3.7.5'])('%s passes with many stalls, which are one note', (release) => {
     const {verdict, differences = [], timeline} = run(release, [LOCKS]);
