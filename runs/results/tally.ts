@@ -164,7 +164,7 @@ export class Tally {
     }
     row[`${verdict}Count`]++;
     if (verdict === 'ok') return;
-    if (verdict === 'unknown' && line.findings?.some(({excuse}) => excuse === 'lowered-limit'))
+    if (verdict === 'unknown' && line.findings?.every(({excuse}) => excuse === 'lowered-limit'))
       this.atSmallLimitCount++;
     const finding = line.findings?.[0] ?? identityOf(line as Identity);
     this.keep({scenario, seed, finding, line, saved: details?.saved});
