@@ -10,6 +10,7 @@ import {runStored} from '../testing/plans.ts';
 
 const real = new Map([...findRealBinaries(), ...findCurrentBinaries()]);
 const hasAll = real.has('3.5.16') && real.has('3.7.5');
+const canLower = hasAll && process.arch === 'x64';
 const all = {who: 'all'};
 const during = {atUs: 1_200_000, durationUs: 1_200_000, target: all};
 const LOCKS = {kind: 'stalls', ...during, at: 'locks', delayUs: 20_000, oneIn: 4, pick: 1};
@@ -32,13 +33,13 @@ function run(release, faults, cluster = {}) {
 }
 
 // etcd: maxElectionMs, above which it rejects --election-timeout.
-test.runIf(hasAll && process.arch === 'x64')('an exit at a lowered constant is no verdict about etcd', () => {
+test.runIf(canLower)('an exit at a lowered constant is no verdict about etcd', () => {
   const {verdict, findings} = run('3.7.5', [], {loweredLimits: {'embed:50000': 16}});
   expect([verdict, findings[0].excuse]).toEqual(['unknown', 'lowered-limit']);
   expect(findings[0].message).toContain('the limit embed:50000 was lowered to 16');
 });
 
-test.runIf(hasAll)('a limit that the binary lacks does not turn rejected flags into a failure', () => {
+test.runIf(canLower)('a limit that the binary lacks does not turn rejected flags into a failure', () => {
   const cluster = {loweredLimits: {'embed:70000': 16}, goVariables: {'embed:50000': 16}};
   expect(() => run('3.7.5', [], cluster)).toThrow(/rejects its flags/);
 });
