@@ -39,6 +39,8 @@ const SWEEPS: readonly Sweep[] = [
   {site: ONE, fits: isUsual},
   {site: THREE, fits: (action) => isUsual(action) && isEvent(action)},
 ];
+/** With a baseline, this is traced at once. The first batches restart no member, so a change to the start would wait long. */
+const RESTARTS: Sweep = {site: ONE, fits: (action) => isUsual(action) && action.kind === 'kill'};
 /** A step of that planning costs as much as two parts. So it waits for this many, as long as they have experiments. */
 const PARTS_PER_STEP = 3;
 
@@ -145,7 +147,8 @@ export class Planner {
     const sweep = this.isNightly ? SWEEPS[step] : undefined;
     if (sweep !== undefined) return {candidates: this.swept(sweep), isComplete: false};
     const batchCount = this.isNightly ? step + 1 - SWEEPS.length : batchCountFor(step);
-    return {candidates: this.executing(batchCount), isComplete: batchCount >= this.planningBatchCount};
+    const candidates = [...this.executing(batchCount), ...(step === 0 ? this.swept(RESTARTS) : [])];
+    return {candidates, isComplete: batchCount >= this.planningBatchCount};
   }
 
   /**
