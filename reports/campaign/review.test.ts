@@ -53,6 +53,6 @@ test('a job with too little time says what it has left out', () => {
 
 test('a review says how many known bugs it has not tried', () => {
   expect(reviewLines({...reportOf({}), untriedFixCount: 2})).toContain(
-    'Left out, because the job ended first: 2 known bugs that the change may fix',
+    'Left out, because the job ended first: 2 known failures that the change may fix',
   );
 });

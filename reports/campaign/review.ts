@@ -139,7 +139,7 @@ function lastLines(report: CampaignReport, old: readonly ReportedCause[], page: 
     differential &&
       differential.unexaminedCount > 0 &&
       `${counted(differential.unexaminedCount, 'further difference')}`,
-    untriedFixCount && `${counted(untriedFixCount, 'known bug')} that the change may fix`,
+    untriedFixCount && `${counted(untriedFixCount, 'known failure')} that the change may fix`,
   ].filter(Boolean);
   const lacks = differential?.lacks ?? untested.map(({scenario}) => scenario);
   const names = [
