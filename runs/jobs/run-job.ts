@@ -29,6 +29,7 @@ import {runCaseFile} from '../../library/file/run-file.ts';
 import {readCasePlan} from '../../library/journal/record.ts';
 import {reproduceLine} from '../../reports/reproduce.ts';
 import {type RunOptions, runPlan} from '../../scenarios/plan/run-plan.ts';
+import {planAtRealLimits} from '../../scenarios/plan/small-limits.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
 import {onBaselineToo} from '../baseline/runs/same-seed.ts';
 import {causeToAccept} from '../causes/attribute.ts';
@@ -90,7 +91,7 @@ async function makePart({scenario, seed, plant, experiments}: PartJob, seconds: 
 
 async function makeRun(job: RunJob, seconds: () => number): Promise<RunJobResult | BasicResult> {
   const counted = job.measuresCoverage === true ? (job.counted ?? []) : undefined;
-  const {result: made, ...covered} = await withCoverage(counted, () => runOrCrash(job), job.diff, job);
+  const {result: made, ...covered} = await withCoverage(counted, () => decidingRun(job), job.diff, job);
   const {run, view, logs, otherDigest, failureLines} = made;
   const mistake = run.verdict === 'unknown' ? run.findings.find(({rule}) => rule === CASE_MISTAKE) : undefined;
   if (mistake !== undefined && hasShippedCase(job)) return resultOfOurMistake(job, mistake, seconds());
@@ -204,12 +205,16 @@ async function viewedRun(job: RunJob): Promise<ViewedRun> {
   return {...must(await withView(view, () => runOnceOrTwice(job)), 'its view has no end'), view};
 }
 
-/** The run of the job; if that has stored a wrong state and fails with a crash at that moment, the run with the crash. */
-async function runOrCrash(job: RunJob): Promise<ViewedRun> {
+/**
+ * The run of the job, or a second one that turns its suspicion into a failure: with a crash where it has stored a wrong state,
+ * or without the lowered limit that has excused a finding.
+ */
+async function decidingRun(job: RunJob): Promise<ViewedRun> {
   const first = await viewedRun(job);
-  const plan = job.isOfRecord === true || isCasePath(job.scenario) ? undefined : planWithCrash(first.run);
-  const crashed = plan && (await viewedRun({...job, plan}));
-  return crashed?.run.verdict === 'violation' ? crashed : first;
+  if (job.isOfRecord === true || isCasePath(job.scenario) || first.run.verdict === 'violation') return first;
+  const plan = planWithCrash(first.run) ?? planAtRealLimits(first.run);
+  const second = plan && (await viewedRun({...job, plan}));
+  return second?.run.verdict === 'violation' ? second : first;
 }
 
 /** The run; if a second one was requested and differs, with a finding that says so. */

@@ -9,7 +9,7 @@ import {leftOutOf} from '../../history/left-out.ts';
 import {notesAbout} from '../../history/notes.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {verdictOf} from '../../history/verdict.ts';
-import type {Plan} from './plan.ts';
+import {type Plan, parseRecordedPlan} from './plan.ts';
 
 /** From this value on, a lowered limit is a time. No size is lowered to so much. */
 export const LOWERED_WAIT_NS_MIN = 200e6;
@@ -59,4 +59,12 @@ export function withSmallLimits(record: RunRecord, plan: Plan): RunRecord {
     verdict: verdictOf(findings),
     leftOut: leftOutOf([...leftOut.map(({name}) => name), 'model-at-small-limit']),
   };
+}
+
+/** A failure that has nothing to do with the small limit also occurs with this plan. Undefined: the limit has excused nothing. */
+export function planAtRealLimits({findings, plan: recorded}: RunRecord): Plan | undefined {
+  if (!findings.some(({excuse}) => excuse === 'lowered-limit')) return undefined;
+  const plan = parseRecordedPlan(recorded, 'its plan');
+  const {loweredLimits: _, ...cluster} = plan.cluster;
+  return {...plan, cluster};
 }
