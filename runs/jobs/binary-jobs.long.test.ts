@@ -88,6 +88,30 @@ describe.runIf(current !== undefined)('a job on a binary', () => {
     expect([verdict, findings[0].message]).toEqual(['violation', expect.stringContaining('Called outside of APPLY!')]);
   });
 
+  test.runIf(process.arch === 'x64')('lets a lowered limit excuse only what does not happen without it', async () => {
+    // etcd: maxElectionMs, above which it rejects --election-timeout.
+    const cluster = (ms) => ({binaryFlags: {ETCD_VERIFY: 'all'}, loweredLimits: {'embed:50000': ms}});
+    const unrelated = await run(without('backend.insideApply'), {cluster: cluster(40_000)});
+    expect([unrelated.verdict, JSON.parse(unrelated.record).plan.cluster.loweredLimits]).toEqual([
+      'violation',
+      undefined,
+    ]);
+    const tooSmall = await run(current, {cluster: cluster(16)});
+    expect([tooSmall.verdict, tooSmall.findings[0].excuse]).toEqual(['unknown', 'lowered-limit']);
+  });
+
+  test('says whether the baseline lacks a verdict for the same reason', async () => {
+    const steps = [{kind: 'wait-healthy'}, {kind: 'stop', member: 'follower'}, {kind: 'stop', member: 'leader'}];
+    const withoutQuorum = {cluster: {memberCount: 3, binaryFlags: {ETCD_VERIFY: 'all'}}, steps};
+    const against = async (path) => {
+      const baseline = {build: buildsAt(path)[RELEASE], release: RELEASE, replaces: RELEASE, oneIn: 0};
+      const {verdict, twin} = await run(current, withoutQuorum, {baseline});
+      return [verdict, twin.isAlsoUnknown];
+    };
+    expect(await against(current)).toEqual(['unknown', true]);
+    expect(await against(without('backend.insideApply'))).toEqual(['unknown', undefined]);
+  });
+
   test('has the logs of a failed run without making it again', async () => {
     const path = without('mvcc.(*storeTxnWrite).put');
     const [plain, logged] = [await run(path, {}), await run(path, {}, {wantLogs: true})];

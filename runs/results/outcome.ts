@@ -21,6 +21,8 @@ type Judged = Pick<CampaignReport, 'outcome' | 'reason'>;
 
 /** Among thousands of runs, one check will give up. The first line of the report says so. */
 const UNKNOWN_SHARE = 0.01;
+/** A check that also gives up on the baseline says nothing about a change. But with more such runs, too little was judged. */
+const UNKNOWN_ON_BOTH_SHARE = 0.05;
 
 /** One that is minor, or that the day has not brought, waits for the next night, which still has the earlier builds. */
 const mayBeRegression = (cause: ReportedCause): boolean =>
@@ -60,8 +62,11 @@ export function outcomeOf(
     return {outcome: 'not-enough'};
   if (tally.total('runCount') < (minRuns ?? 1)) return {outcome: 'not-enough'};
   const isLong = file.spec.limits.timeMs !== undefined && input.stateFolder !== undefined && !isReview(file.spec);
+  const onBothCount = isReview(file.spec)
+    ? Math.min(tally.unknownOnBothCount, UNKNOWN_ON_BOTH_SHARE * tally.total('runCount'))
+    : 0;
   // Correct code fails at a limit that is too small, and other runs have the real one.
-  const unknownCount = tally.total('unknownCount') - tally.atSmallLimitCount;
+  const unknownCount = tally.total('unknownCount') - tally.atSmallLimitCount - onBothCount;
   if (unknownCount > (isLong ? UNKNOWN_SHARE * tally.total('runCount') : 0)) return {outcome: 'undecided'};
   const inDoubt = entries.flatMap((one) => one.inDoubt).reduce((sum, {count}) => sum + count, 0);
   if (inDoubt > 0) {

@@ -103,6 +103,8 @@ export class Tally {
   incomplete: IncompleteRuns | undefined;
   /** The runs without a verdict that have only failed in a way that a lowered limit can explain. */
   atSmallLimitCount = 0;
+  /** Those that have none on the baseline either, for the same reason. */
+  unknownOnBothCount = 0;
   private readonly warned = new Map<string, CountedWarning>();
   private readonly inTurns: ReadonlySet<string>;
   private readonly rows: ReadonlyMap<string, ScenarioTotals>;
@@ -166,6 +168,7 @@ export class Tally {
     if (verdict === 'ok') return;
     if (verdict === 'unknown' && line.findings?.every(({excuse}) => excuse === 'lowered-limit'))
       this.atSmallLimitCount++;
+    else if (line.twin?.isAlsoUnknown === true) this.unknownOnBothCount++;
     const finding = line.findings?.[0] ?? identityOf(line as Identity);
     this.keep({scenario, seed, finding, line, saved: details?.saved});
   }

@@ -1,5 +1,5 @@
 // runs/baseline/runs/same-seed.ts: makes a run of a campaign on the baseline too, with the same seed: every run with a
-// failure or a difference from the model, and a share of the others that execute the change.
+// failure, with a difference from the model or without a verdict, and a share of the others that execute the change.
 
 import {hashText} from '../../../base/digest.ts';
 import {InputError} from '../../../base/input-error.ts';
@@ -35,6 +35,8 @@ export interface SameSeedResult {
   readonly first?: string;
   /** Until then both builds were in step. */
   readonly partedUs?: number;
+  /** The run has no verdict, and the baseline has each finding that prevents one. */
+  readonly isAlsoUnknown?: boolean;
   /** Of a run without a violation, apart from independent ones. */
   readonly effect?: Effect['kind'];
   /** The first result that differs: its kind, such as `KV/Range kvs.lease`, a sentence, and its time. */
@@ -53,7 +55,8 @@ export async function onBaselineToo(
     executesChange && choice.oneIn > 0 && hashText(`${record.scenario} ${record.seed}`) % choice.oneIn === 0;
   // What a small limit drops or rejects is no change of behaviour.
   const showsEffect = !record.leftOut?.some(({name}) => name === 'model-at-small-limit');
-  if (problems.length === 0 && !(isInShare && showsEffect && record.verdict === 'ok')) return undefined;
+  const isUnknown = showsEffect && record.verdict === 'unknown';
+  if (problems.length === 0 && !isUnknown && !(isInShare && showsEffect && record.verdict === 'ok')) return undefined;
   try {
     const runs = new PairedRuns(record, choice);
     const pair: Pair = [own, wholeRun(await runs.onBaseline())];
@@ -62,6 +65,7 @@ export async function onBaselineToo(
     const difference = effect === undefined ? differenceOf(viewsOf(pair)) : effect.difference;
     return {
       ...(problems.length > 0 && verdictsOf(pair)),
+      ...(isUnknown && sharesFindings(pair) && {isAlsoUnknown: true}),
       ...(effect !== undefined && {effect: effect.kind}),
       ...(difference !== undefined && {
         difference: {kind: difference.kind, text: differenceText(difference), atUs: difference.atUs},
@@ -72,6 +76,11 @@ export async function onBaselineToo(
     if (error instanceof InputError) return undefined;
     throw error;
   }
+}
+
+function sharesFindings([own, baseline]: Pair): boolean {
+  const signatures = baseline.record.findings.map(signatureOf);
+  return own.record.findings.every((one) => one.kind !== 'unknown' || signatures.includes(signatureOf(one)));
 }
 
 function verdictsOf(pair: Pair): SameSeedResult {
