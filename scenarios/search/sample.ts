@@ -48,7 +48,7 @@ export class Sampler implements Scene {
   constructor(script: Script, swarm: Swarm) {
     this.script = script;
     this.random = script.random;
-    this.electionUs = script.electionUs;
+    this.electionUs = script.cluster.tickMs * script.cluster.electionTicks * 1_000;
     this.targets = swarm.targets ?? ANY_TARGETS;
     this.calls = swarm.calls ?? (() => []);
     this.swarm = swarm;
@@ -117,8 +117,6 @@ export class Sampler implements Scene {
     excluded.add(name);
     if ('draw' in entry) writeEpisode(this, entry.draw(this));
     else explore(this, entry, member);
-    // Steady clients go on by themselves, so their situations may overlap.
-    if (script.contents !== 'faults' && this.admitted.length === 0) script.settle();
     if (isProcedure && this.admitted.length === 0) script.step({kind: 'wait-healthy'});
     if (entry.comesOnce !== true) excluded.delete(name);
   }

@@ -6,10 +6,10 @@ import type {PlannedCall} from '../../../cluster/clients/requests/request-schema
 import type {Fault} from '../../../cluster/control/faults/fault-schema.ts';
 import {reference} from '../../../cluster/protocol/generator/arbitraries.ts';
 import {burst, call, read, sleep, USUAL_KEYS} from './calls.ts';
-import {RETURN_US} from './calm.ts';
 import {drawFault} from './faults.ts';
 import {anyScale, oneIn} from './odds.ts';
 import type {Episode, Scene} from './scene.ts';
+import {RETURN_US} from './script.ts';
 import {LEADER, later, named, sent} from './targets.ts';
 import {sessions, volley} from './volleys.ts';
 

@@ -9,11 +9,12 @@ import {joiningNames, type Step} from '../../../cluster/setup/steps/steps.ts';
 import {runningVoters, votersAfter} from '../../operations/step-problems.ts';
 import {initialNames, type Plan, releasesOf} from '../../plan/plan-schema.ts';
 import {call} from './calls.ts';
-import {lengthOf, RETURN_US, type Surroundings} from './calm.ts';
 import {isFault, LEADER, named, sent, type Timed} from './targets.ts';
 
 /** What a step or a transfer of the leadership takes, roughly. */
 const STEP_US = 40_000;
+/** From the start of a follower until it has its connections, and has caught up. */
+export const RETURN_US = 250_000;
 /** Enough for a few requests of each steady client. */
 const SERVES_US = 300_000;
 
@@ -38,8 +39,6 @@ export class Script {
   /** What a new member runs. */
   release: string;
   private isNextStepAwaited = false;
-  /** The moves since the cluster was calm. The length of a fault can be written later. */
-  private readonly underWay: {readonly move: Timed; readonly fromUs: number; readonly around: Surroundings}[] = [];
 
   /** It continues after the steps of the plan. */
   constructor(plan: Pick<Plan, 'cluster' | 'steps'>, contents: Contents, random: Random) {
@@ -53,10 +52,6 @@ export class Script {
 
   get hasOperator(): boolean {
     return this.contents === 'all';
-  }
-
-  get electionUs(): number {
-    return this.cluster.tickMs * this.cluster.electionTicks * 1_000;
   }
 
   /** The voters that run and reach each other. */
@@ -87,8 +82,6 @@ export class Script {
       if (isFault(placed)) this.faults.push(placed);
       else if (this.contents !== 'faults') this.requests.push(placed);
       this.isNextStepAwaited = true;
-      const around = {electionUs: this.electionUs, leader: this.leader, upCount: this.up.length};
-      this.underWay.push({move: placed, fromUs: this.nowUs + move.atUs + (move.when?.afterUs ?? 0), around});
     }
   }
 
@@ -104,13 +97,6 @@ export class Script {
   wait(us: number): void {
     if (this.hasOperator) this.step({kind: 'wait', us: Math.max(1, us)});
     else this.nowUs += us;
-  }
-
-  /** Waits until all moves have ended, and the members serve. */
-  settle(): void {
-    const ends = this.underWay.splice(0).map(({move, fromUs, around}) => fromUs + lengthOf(move, around));
-    const leftUs = Math.max(...ends) - this.nowUs;
-    if (leftUs > 0) this.wait(leftUs);
   }
 
   /** A drawn voter that is up, and if possible none of these. */
