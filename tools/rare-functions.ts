@@ -1,6 +1,6 @@
 // tools/rare-functions.ts: `npm run tool -- rare-functions PATH [seeds|scenarios|batches]` runs seeds of the search, each scenario
 // and shipped case of `all`, and each batch of the differential test on a binary. It writes which of them go deep into the functions
-// that few do. Campaigns with a baseline begin with those. It takes minutes.
+// that few do. Campaigns with a baseline begin with those. Give it bin/etcd of a built checkout. It takes half an hour.
 
 import {writeFileSync} from 'node:fs';
 import {must} from '../base/assert.ts';
@@ -53,13 +53,31 @@ await runTool('rare-functions', async () => {
   const side = {release, build};
   const tables = {...rareFunctions()};
   const isWanted = (table: TableName): boolean => only === undefined || only === table;
-  if (isWanted('seeds')) tables.seeds = await seedsOn({release, build: await useDriver(build)});
-  if (isWanted('scenarios')) tables.scenarios = await tableOf(release, scenariosOn(side), RARE_PART.scenarios);
+  // What is missing must show before the minutes of measuring.
+  const scenarios = isWanted('scenarios') ? await allScenariosOn(side) : [];
+  if (isWanted('seeds')) tables.seeds = await seedsOn(await withClient(side));
+  if (isWanted('scenarios'))
+    tables.scenarios = await tableOf(release, scenariosOn(side, scenarios), RARE_PART.scenarios);
   if (isWanted('batches')) tables.batches = await tableOf(release, batchesOn(side), RARE_PART.batches);
   writeFileSync(RARE_FUNCTIONS_FILE, JSON.stringify(tables));
   console.log('now run npm run format');
   return EXIT_OK;
 });
+
+/** Without the client, a seed draws another plan, and the table would lack all of its functions. Throws InputError. */
+async function withClient({release, build}: Side): Promise<Side> {
+  const found = await useDriver(build);
+  if (found.driver === undefined) throw new InputError(`the seeds need etcd's Go client: ${found.withoutDriver}`);
+  return {release, build: found};
+}
+
+/** Throws InputError if one cannot run because of the set-up, because the table would lose it. */
+async function allScenariosOn({release, build}: Side): Promise<string[]> {
+  const overrides = overridesFor(onBuilds({[release]: build}));
+  const {targets, untested: [missing] = []} = await targetsOf(['all'], {releases: [], overrides});
+  if (missing !== undefined) throw new InputError(`the table needs ${missing.scenario}: ${missing.why}`);
+  return targets.map(({scenario}) => scenario).filter((scenario) => !PARTS.includes(scenario));
+}
 
 function functionOf(block: string): string {
   return block.replace(/@\d+$/, '');
@@ -90,10 +108,9 @@ async function seedsOn({release, build}: Side): Promise<RareFunctions> {
   return {release, runs, functions: Object.fromEntries(rare)};
 }
 
-async function* scenariosOn({release, build}: Side): AsyncGenerator<Measured> {
+async function* scenariosOn({release, build}: Side, scenarios: readonly string[]): AsyncGenerator<Measured> {
   const overrides = overridesFor(onBuilds({[release]: build}));
-  const {targets} = await targetsOf(['all'], {releases: [], overrides});
-  for (const {scenario} of targets.filter((target) => !PARTS.includes(target.scenario))) {
+  for (const scenario of scenarios) {
     const seedCount = SEEDS[scenario] ?? 1;
     const before = workOfThread();
     const blocks: string[] = [];
