@@ -4,6 +4,7 @@ import {describe, expect, test} from 'vitest';
 import {findCurrentBinaries, findRealBinaries} from '../../base/testing/outside.ts';
 import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
 import {onBuilds} from '../../history/engine.ts';
+import {notesAbout} from '../../history/notes.ts';
 import {runStored} from '../testing/plans.ts';
 
 const FOLDERS = {'3.5.16': findRealBinaries().get('3.5.16'), '3.7.5': findCurrentBinaries().get('3.7.5')};
@@ -97,6 +98,14 @@ describe.runIf(Object.values(FOLDERS).every(Boolean))('the checks of processes',
     expect(rulesOf(findings).sort()).toEqual(['half-request-kept', 'request-kept-in-memory']);
     const ofPeers = findings.filter(({message}) => message.endsWith('etcd trusts its peers'));
     expect(rulesOf(ofPeers)).toEqual(['request-kept-in-memory']);
+  });
+
+  test('pass if a member is killed while it gets half a request', () => {
+    const slowly = connect('client', ['GET /health HTTP/1.1\r\n', ...Array(50).fill('Accept: */*\r\n')]);
+    const faults = [{kind: 'kill', atUs: 1.7 * SECOND, durationUs: SECOND, target: M1}];
+    const {verdict, findings, timeline} = run('3.7.5', [slowly], {faults});
+    expect([verdict, rulesOf(findings)]).toEqual(['ok', []]);
+    expect(notesAbout(timeline, 'connection')).toHaveLength(1);
   });
 
   test('wait for a member that has a long election timeout', () => {

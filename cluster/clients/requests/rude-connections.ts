@@ -1,6 +1,5 @@
 // cluster/clients/requests/rude-connections.ts: the listed connections that send plain bytes to a listener of a member: nothing, half a
 // request, or one that is malformed or far too large. The member need not answer, but it must keep to its limits.
-import {must} from '../../../base/assert.ts';
 import {toBytes} from '../../../base/byte-string.ts';
 import type {Env} from '../../../base/env/env.ts';
 import {after, type Fiber, select, sleepUs, until} from '../../../base/env/fiber.ts';
@@ -97,10 +96,6 @@ export class RudeConnections {
     });
   }
 
-  private releaseOf(member: string): string {
-    return must(this.scene.port.recorder.releaseOf(member), 'it has a process');
-  }
-
   private processOf(member: string): Inspection | undefined {
     return this.scene.port.machines?.machine(member).inspector.process;
   }
@@ -109,20 +104,23 @@ export class RudeConnections {
   *connect(env: Env, call: Connect, member: string, identities: Identities): Fiber<boolean> {
     const {port} = this.scene;
     const process = this.processOf(member);
-    const connection = process && (yield* this.dial(env, call, member));
-    if (process === undefined || connection === undefined) return false;
+    // The member may be gone by the time that the bytes are sent.
+    const release = port.recorder.releaseOf(member);
+    if (process === undefined || release === undefined) return false;
+    const connection = yield* this.dial(env, call, member);
+    if (connection === undefined) return false;
     port.recorder.event(noteOf(port.nowUs(), member, {kind: 'connection', text: describeConnection(call)}));
     if (call.then !== 'ignore') env.spawn('rude reader', discard(connection));
     const isLarge = sizeOf(call) > LIMIT_MULTIPLE * this.scene.requestBytesMax;
     const beforeBytes = isLarge ? process.dataBytes() : 0;
     const sentBytes = yield* this.send(env, connection, call, member, identities);
     if (isLarge && this.processOf(member) === process)
-      this.judgeSize(call, member, sentBytes, process.dataBytes() - beforeBytes);
+      this.judgeSize(call, member, release, sentBytes, process.dataBytes() - beforeBytes);
     const part = unfinishedPartOf(call);
     if (call.then === 'close') connection.close();
     else if (call.then === 'reset') connection.reset();
     else if (part !== undefined)
-      this.waiting.push({member, release: this.releaseOf(member), listener: call.listener, part, connection, process});
+      this.waiting.push({member, release, listener: call.listener, part, connection, process});
     return true;
   }
 
@@ -162,11 +160,11 @@ export class RudeConnections {
     return sentBytes;
   }
 
-  private judgeSize(call: Connect, member: string, sentBytes: number, grownBytes: number): void {
+  private judgeSize(call: Connect, member: string, release: string, sentBytes: number, grownBytes: number): void {
     const {port, requestBytesMax: limitBytes} = this.scene;
     if (Math.min(sentBytes, grownBytes) <= LIMIT_MULTIPLE * limitBytes) return;
     const facts = {member, listener: call.listener, route: routeOf(call), sentBytes, grownBytes, limitBytes};
-    const rule = hasLimit(facts.route, this.releaseOf(member)) ? 'request-kept-in-memory' : 'request-without-limit';
+    const rule = hasLimit(facts.route, release) ? 'request-kept-in-memory' : 'request-without-limit';
     port.recorder.report(finding(rule, {...facts, ...port.place()}));
   }
 }
