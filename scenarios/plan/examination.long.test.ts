@@ -108,6 +108,16 @@ describe.runIf(Object.values(FOLDERS).every(Boolean))('the checks of processes',
     expect(notesAbout(timeline, 'connection')).toHaveLength(1);
   });
 
+  test('pass if a member is killed just after it has taken the connection of a huge request', () => {
+    const calls = [hugePost('peer', '/leases')];
+    const [{atUs}] = notesAbout(run('3.7.5', calls).timeline, 'connection');
+    const faults = [{kind: 'kill', atUs: atUs - 50, durationUs: SECOND, target: M1}];
+    const {verdict, findings, timeline} = run('3.7.5', calls, {faults});
+    expect([verdict, rulesOf(findings)]).toEqual(['ok', []]);
+    const stop = timeline.find(({kind}) => kind === 'stop');
+    expect(notesAbout(timeline, 'connection')[0].atUs).toBeGreaterThan(stop.atUs);
+  });
+
   test('wait for a member that has a long election timeout', () => {
     const cluster = {release: '3.7.5', memberCount: 3, tickMs: 3_000, electionTicks: 10};
     const parts = {cluster, livenessUs: 300 * SECOND, examination: {awaitsTasks: false}};

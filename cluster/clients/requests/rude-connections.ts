@@ -103,8 +103,8 @@ export class RudeConnections {
   /** Returns when the bytes are sent, or the member takes no more. False: it has taken no connection. */
   *connect(env: Env, call: Connect, member: string, identities: Identities): Fiber<boolean> {
     const {port} = this.scene;
+    // After any wait, this process may have ended.
     const process = this.processOf(member);
-    // The member may be gone by the time that the bytes are sent.
     const release = port.recorder.releaseOf(member);
     if (process === undefined || release === undefined) return false;
     const connection = yield* this.dial(env, call, member);
@@ -112,10 +112,10 @@ export class RudeConnections {
     port.recorder.event(noteOf(port.nowUs(), member, {kind: 'connection', text: describeConnection(call)}));
     if (call.then !== 'ignore') env.spawn('rude reader', discard(connection));
     const isLarge = sizeOf(call) > LIMIT_MULTIPLE * this.scene.requestBytesMax;
-    const beforeBytes = isLarge ? process.dataBytes() : 0;
+    const isMeasured = (): boolean => isLarge && this.processOf(member) === process;
+    const beforeBytes = isMeasured() ? process.dataBytes() : 0;
     const sentBytes = yield* this.send(env, connection, call, member, identities);
-    if (isLarge && this.processOf(member) === process)
-      this.judgeSize(call, member, release, sentBytes, process.dataBytes() - beforeBytes);
+    if (isMeasured()) this.judgeSize(call, member, release, sentBytes, process.dataBytes() - beforeBytes);
     const part = unfinishedPartOf(call);
     if (call.then === 'close') connection.close();
     else if (call.then === 'reset') connection.reset();
