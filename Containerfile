@@ -1,9 +1,9 @@
 # etcdsim on Linux, for `--binary` on a Mac. docs/binaries.md has the commands.
 # The context is the installed package, or a checkout.
-FROM golang:1.26-bookworm AS go
+FROM golang:1.27-bookworm AS go
 
 # `pull-request --build` needs Go, and git and make of this image.
-FROM node:22-bookworm
+FROM node:26-bookworm
 COPY --from=go /usr/local/go /usr/local/go
 ENV PATH=$PATH:/usr/local/go/bin
 # Mounted folders belong to another user.

@@ -12,22 +12,22 @@ const byteString = fc.uint8Array({maxLength: 40}).map(fromBytes);
 const id64 = fc.tuple(fc.nat(0xffffffff), fc.nat(0xffffffff)).map(([high, low]) => idFromWords(high, low));
 
 describe('byte strings', () => {
-  test('bytes come back as they went in, also beyond one chunk', () => {
-    fc.assert(
+  test('bytes come back as they went in, also beyond one chunk', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({maxLength: 9000}), (bytes) => {
         expect(toBytes(fromBytes(bytes))).toEqual(bytes);
       }),
     );
   });
-  test('order is byte order', () => {
-    fc.assert(
+  test('order is byte order', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array(), fc.uint8Array(), (a, b) => {
         expect(Math.sign(compareByteStrings(fromBytes(a), fromBytes(b)))).toBe(Math.sign(Buffer.compare(a, b)));
       }),
     );
   });
-  test('a prefix range holds exactly the keys with the prefix', () => {
-    fc.assert(
+  test('a prefix range holds exactly the keys with the prefix', async () => {
+    await fc.assert(
       fc.property(byteString, byteString, (prefix, key) => {
         const end = prefixEnd(prefix);
         const inside = key >= prefix && (end === '\0' || key < end);
@@ -43,8 +43,8 @@ describe('byte strings', () => {
 });
 
 describe('ids', () => {
-  test('words come back', () => {
-    fc.assert(
+  test('words come back', async () => {
+    await fc.assert(
       fc.property(id64, (id) => {
         expect(idFromWords(idToWords(id).high, idToWords(id).low)).toBe(id);
       }),
@@ -59,8 +59,8 @@ describe('ids', () => {
 
 describe('wire', () => {
   const whole = fc.oneof(fc.nat(), fc.maxSafeNat());
-  test('every kind of field is reproduced, and its size is correct', () => {
-    fc.assert(
+  test('every kind of field is reproduced, and its size is correct', async () => {
+    await fc.assert(
       fc.property(whole, id64, fc.maxSafeInteger(), byteString, (number, id, signed, text) => {
         const writer = new WireWriter(1);
         writer.uint(1, number);
@@ -85,8 +85,8 @@ describe('wire', () => {
       }),
     );
   });
-  test('broken bytes throw WireError and nothing else', () => {
-    fc.assert(
+  test('broken bytes throw WireError and nothing else', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({maxLength: 30}), (bytes) => {
         const reader = new WireReader(bytes);
         try {
@@ -139,6 +139,6 @@ describe('random', () => {
   });
 });
 
-test('property tests draw the same inputs every time', () => {
-  expect(fc.sample(fc.nat(), 20)).toEqual(fc.sample(fc.nat(), 20));
+test('property tests draw the same inputs every time', async () => {
+  expect(await fc.sample(fc.nat(), 20)).toEqual(await fc.sample(fc.nat(), 20));
 });

@@ -9,8 +9,8 @@ const any = fc.uint8Array({maxLength: 200});
 const special = fc.constantFrom(new Uint8Array([0xef, 0xbb, 0xbf]), new Uint8Array([0xef, 0xbf, 0xbd]));
 const parts = fc.array(fc.oneof(ascii, any, special), {maxLength: 4});
 
-test('every byte is one character, and comes back', () => {
-  fc.assert(
+test('every byte is one character, and comes back', async () => {
+  await fc.assert(
     fc.property(parts, (chosen) => {
       const bytes = new Uint8Array(chosen.flatMap((part) => [...part]));
       const text = fromBytes(bytes);

@@ -35,7 +35,7 @@ function* backwards(size: number, lengthOf: () => number, isOver: () => boolean)
 }
 
 function* forwards(size: number, lengthOf: () => number, isOver: () => boolean): Generator<Part, void, undefined> {
-  for (let start = 0; start < lengthOf() && !isOver(); ) {
+  for (let start = 0; start < lengthOf() && !isOver();) {
     const before = lengthOf();
     yield {start, end: Math.min(start + size, before)};
     if (lengthOf() >= before) start += size;

@@ -1,5 +1,5 @@
 // base/shortcuts.test.ts: what exists only for speed gives the same results as the plain way.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import xor128 from 'seedrandom/lib/xor128.js';
 import {expect, test} from 'vitest';
 import {fromBytes, toBytes} from './byte-string.ts';
@@ -35,8 +35,8 @@ test('a stream has the numbers of xor128', () => {
   for (let i = 0; i < 100; i++) expect(random.int32()).toBe(generator.int32());
 });
 
-test('short and long strings keep their bytes, and a character that is no byte is an error', () => {
-  fc.assert(
+test('short and long strings keep their bytes, and a character that is no byte is an error', async () => {
+  await fc.assert(
     fc.property(
       fc.uint8Array({maxLength: 40, size: 'max'}),
       (bytes) => void expect(toBytes(fromBytes(bytes))).toEqual(bytes),

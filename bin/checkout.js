@@ -6,24 +6,19 @@ import {isMainThread} from 'node:worker_threads';
 import {BUNDLE, bundledPrograms} from './checkout-bundle.js';
 import {loadBundle} from './load-bundle.js';
 
-/** In older versions, module.registerHooks changes how CommonJS loads. */
-const HOOKS_FROM = 25;
-
 /** @param {string} url of a TypeScript file of the checkout */
 export function load(url) {
   // Only what the program imports by itself: the files of users are found as always.
   const own = new Set([url]);
-  if (Number.parseInt(process.versions.node, 10) >= HOOKS_FROM) {
-    if (!isObserved()) useBundleFor(url);
-    module.registerHooks({
-      resolve(name, context, next) {
-        if (!name.startsWith('.') || !name.endsWith('.ts') || !own.has(context.parentURL)) return next(name, context);
-        const {href} = new URL(name, context.parentURL);
-        own.add(href);
-        return {url: href, format: 'module-typescript', shortCircuit: true};
-      },
-    });
-  }
+  if (!isObserved()) useBundleFor(url);
+  module.registerHooks({
+    resolve(name, context, next) {
+      if (!name.startsWith('.') || !name.endsWith('.ts') || !own.has(context.parentURL)) return next(name, context);
+      const {href} = new URL(name, context.parentURL);
+      own.add(href);
+      return {url: href, format: 'module-typescript', shortCircuit: true};
+    },
+  });
   return import(url);
 }
 

@@ -1,5 +1,5 @@
 // bin/load-bundle.js: loads the file that tools/bundle.ts has made. The first start of each program keeps the code that V8 has compiled for it next to
-// that file, for every later process and thread. Node's own cache of code is missing in Node 20, and lacks the functions that are compiled after loading.
+// that file, for every later process and thread. Node's own cache of code lacks the functions that are compiled after loading.
 // Guarantee: a cache that is missing, damaged, of other code or not writable costs only time.
 import {subscribe} from 'node:diagnostics_channel';
 import {

@@ -2,7 +2,6 @@
 // The checks of a history accept any request that fails, and those of progress are satisfied by one write and one read,
 // so without this rule a build whose transactions all hang would pass.
 
-import {groupBy} from '../base/group-by.ts';
 import {canChange} from '../base/rpcs.ts';
 import {SECOND_US} from '../base/time-units.ts';
 import type {CallOutcome} from '../history/call-log.ts';
@@ -65,7 +64,7 @@ export function checkKindsAnswered(
   const servesFromUs = requests
     .filter((one) => isOk(one) && one.id !== undefined)
     .reduce((first, {returnUs = endUs}) => Math.min(first, returnUs), endUs);
-  return [...groupBy(requests, ({kind}) => kind)].flatMap(([request, all]) => {
+  return [...Map.groupBy(requests, ({kind}) => kind)].flatMap(([request, all]) => {
     if (all.some(isOk)) return [];
     const since = (one: Request): Request => ({...one, callUs: Math.max(one.callUs, servesFromUs)});
     const failed = all.filter((one) => (one.returnUs ?? endUs) > servesFromUs && isUnanswered(since(one), calmUntilUs));

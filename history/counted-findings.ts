@@ -1,7 +1,6 @@
 // history/counted-findings.ts: which independent findings (findings/independent.ts) count in the verdict of a run, and
 // the separate failures that its violations are. To shrink, compare or bisect one, the engine selects it.
 
-import {groupBy} from '../base/group-by.ts';
 import {checkNamed} from './findings/checks.ts';
 import type {Finding} from './findings/finding.ts';
 import {isDifference, isIndependent, isIndependentViolation, isWarning} from './findings/independent.ts';
@@ -81,7 +80,7 @@ export function withFindings(record: RunRecord, more: readonly Finding[]): RunRe
 /** Each independent violation is a failure of its own. All others together are one, which comes first. */
 export function failuresAmong<One extends Identity>(violations: readonly One[]): (readonly One[])[] {
   const others = violations.filter((one) => !isIndependent(one));
-  const independent = groupBy(violations.filter(isIndependent), signatureOf);
+  const independent = Map.groupBy(violations.filter(isIndependent), signatureOf);
   return [...(others.length === 0 ? [] : [others]), ...independent.values()];
 }
 

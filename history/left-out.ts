@@ -3,7 +3,6 @@
 // that the supervisor did not recognise. The code that skips something gives its name; this file has the words.
 
 import {z} from 'zod';
-import {groupBy} from '../base/group-by.ts';
 import {PROCESS_CHECKS} from './findings/checks/processes.ts';
 
 type Kind = 'check' | 'fault' | 'traffic' | 'excuse' | 'go';
@@ -270,7 +269,7 @@ export function leftOutSummary(parts: readonly LeftOut[]): string | undefined {
 
 /** For parts of a Go program: what they are, grouped by what follows from them. */
 export const consequencesOf = (names: readonly (keyof typeof GO_PARTS)[]): [why: string, what: string[]][] =>
-  [...groupBy(names, (name) => GO_PARTS[name].why ?? '')].map(([why, own]) => [
+  [...Map.groupBy(names, (name) => GO_PARTS[name].why ?? '')].map(([why, own]) => [
     why,
     own.map((name) => GO_PARTS[name].what),
   ]);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {DiskFault} from '../base/env/disk.ts';
 import {SimDiskBench} from './testing/disk-bench.ts';
@@ -15,7 +15,7 @@ const change = fc.oneof(
 
 const FAULTS = {'failed sync': {kind: 'sync-error', cache: 'dropped'}, 'lying sync': {kind: 'corrupt-write'}};
 
-test('a mirror always has what a read of its file returns', () => {
+test('a mirror always has what a read of its file returns', async () => {
   const holds = (seed, changes) => {
     const bench = new SimDiskBench(seed);
     const {disk} = bench;
@@ -40,7 +40,10 @@ test('a mirror always has what a read of its file returns', () => {
       }
     });
   };
-  fc.assert(fc.property(fc.nat(), fc.array(change, {maxLength: 20, size: 'max'}), holds), {seed: 1, numRuns: 200});
+  await fc.assert(fc.property(fc.nat(), fc.array(change, {maxLength: 20, size: 'max'}), holds), {
+    seed: 1,
+    numRuns: 200,
+  });
 });
 
 test('the image of a file with holes copies only its pages, and later writes do not change it', () => {

@@ -1,6 +1,6 @@
 // The simulated disk against naive models that only know what the contract allows: for each sector the versions that may be
 // durable, for each directory the states it may be in.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import type {Disk, DiskFile} from '../base/env/disk.ts';
 import {readWholeFile} from '../base/env/disk.ts';
@@ -133,9 +133,9 @@ function runSteps(seed: number, steps: readonly Step[], options: Partial<DiskOpt
 test.each([
   ['any version of any sector', {}],
   ['the state of one instant', {writesReordered: false}],
-])('a file is what was synced, or newer, and nothing that was never written: %s', (_name, options) => {
+])('a file is what was synced, or newer, and nothing that was never written: %s', async (_name, options) => {
   const drawn = fc.array(step, {minLength: 3, maxLength: 40});
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(), drawn, (seed, steps) => runSteps(seed, steps, options)),
     {numRuns: 250, seed: 1},
   );
@@ -324,8 +324,8 @@ test.each([
   ['file-too', {nameDurability: 'file-too'}],
 ] as const)(
   'a directory is in a state that it had since it was synced, and no file is lost or doubled: %s',
-  (_name, options) => {
-    fc.assert(
+  async (_name, options) => {
+    await fc.assert(
       fc.property(fc.nat(), fc.array(nameStep, {minLength: 3, maxLength: 40}), (seed, steps) =>
         runNameSteps(seed, steps, options),
       ),

@@ -115,7 +115,7 @@ export function readPages(file: PagedFile, offset: number, length: number, into?
   const bytes = into?.subarray(0, end - offset).fill(0) ?? pooledBytes(end - offset);
   const {image, pages} = file;
   if (image !== undefined) bytes.set(image.read(offset, end - offset));
-  for (let at = offset; at < end; ) {
+  for (let at = offset; at < end;) {
     const index = Math.floor(at / PAGE_SIZE);
     const start = at - index * PAGE_SIZE;
     const stop = Math.min(PAGE_SIZE, end - index * PAGE_SIZE);

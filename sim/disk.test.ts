@@ -153,7 +153,7 @@ test('a write that a kill interrupts is there in whole pages from its beginning,
     });
     const {view} = bench;
     bench.process.spawn('interrupted', interruptedWrite(view));
-    for (const untilUs = bench.kernel.nowUs + 600; (bench.kernel.nextTimeUs() ?? untilUs) < untilUs; ) {
+    for (const untilUs = bench.kernel.nowUs + 600; (bench.kernel.nextTimeUs() ?? untilUs) < untilUs;) {
       bench.kernel.step();
     }
     bench.kill();

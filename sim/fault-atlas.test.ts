@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {Random} from '../base/random.ts';
 import type {AtlasMode} from './fault-atlas.ts';
@@ -18,8 +18,8 @@ function atlasOf({seed, memberCount, roles}: {seed: number; memberCount: number;
   return new FaultAtlas({random: Random.fromSeed(seed), members, roles, mode});
 }
 
-test('within a quorum, a quorum of members is undamaged in every role', () => {
-  fc.assert(
+test('within a quorum, a quorum of members is undamaged in every role', async () => {
+  await fc.assert(
     fc.property(parts, (drawn) => {
       const atlas = atlasOf(drawn, 'within-quorum');
       const damaged = new Set(drawn.roles.flatMap((role) => atlas.damageable(role)));
@@ -30,8 +30,8 @@ test('within a quorum, a quorum of members is undamaged in every role', () => {
   );
 });
 
-test('beyond a quorum, some role has no quorum of undamaged members', () => {
-  fc.assert(
+test('beyond a quorum, some role has no quorum of undamaged members', async () => {
+  await fc.assert(
     fc.property(parts, (drawn) => {
       const atlas = atlasOf(drawn, 'beyond-quorum');
       const worst = Math.max(...drawn.roles.map((role) => atlas.damageable(role).length));
@@ -42,8 +42,8 @@ test('beyond a quorum, some role has no quorum of undamaged members', () => {
   );
 });
 
-test('only requested roles may be damaged, and one draw gives one atlas, whatever the order of the names', () => {
-  fc.assert(
+test('only requested roles may be damaged, and one draw gives one atlas, whatever the order of the names', async () => {
+  await fc.assert(
     fc.property(parts, fc.constantFrom<AtlasMode>('within-quorum', 'beyond-quorum'), (drawn, mode) => {
       const atlas = atlasOf(drawn, mode);
       for (const role of ROLES) if (!drawn.roles.includes(role)) expect(atlas.damageable(role)).toEqual([]);

@@ -26,8 +26,8 @@ const ordersOf = (times: readonly number[], version?: ScheduleVersion): Set<stri
   new Set(Array.from({length: 40}, (_, seed) => fired(seed, times, version).order.join()));
 
 describe('kernel', () => {
-  test('everything fires once, in order of time', () => {
-    fc.assert(
+  test('everything fires once, in order of time', async () => {
+    await fc.assert(
       fc.property(fc.nat(), fc.array(fc.nat(50), {maxLength: 3_000}), (seed, times) => {
         const {order} = fired(seed, times);
         expect([...order].sort((a, b) => a - b)).toEqual(times.map((_, i) => i));
@@ -63,14 +63,14 @@ describe('kernel', () => {
 });
 
 describe('clock', () => {
-  test('the monotonic clock never goes back, whatever drift and steps do, and timers are not early', () => {
+  test('the monotonic clock never goes back, whatever drift and steps do, and timers are not early', async () => {
     const change = fc.record({
       waitUs: fc.nat(10_000_000),
       drift: fc.integer({min: -100_000, max: 100_000}),
       step: fc.integer({min: -3_600_000_000, max: 3_600_000_000}),
       timer: fc.nat(10_000_000),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(change, {maxLength: 20}), (changes) => {
         const kernel = new Kernel(Random.fromSeed(1));
         const clock = new MachineClock(kernel);

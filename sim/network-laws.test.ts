@@ -85,8 +85,8 @@ describe('laws', () => {
     forUs: fc.nat(3_000_000),
   });
 
-  test('frames arrive once, in order, all of them when the connection is closed in good order', () => {
-    fc.assert(
+  test('frames arrive once, in order, all of them when the connection is closed in good order', async () => {
+    await fc.assert(
       fc.property(
         fc.nat(10_000),
         fc.array(fault, {maxLength: 4}),
@@ -118,8 +118,8 @@ describe('laws', () => {
     );
   });
 
-  test('a kill or a reset loses a tail at most', () => {
-    fc.assert(
+  test('a kill or a reset loses a tail at most', async () => {
+    await fc.assert(
       fc.property(fc.nat(10_000), fc.nat(40_000), fc.boolean(), (seed, atUs, isKill) => {
         const world = makeWorld(seed);
         const seen = receiver(world);

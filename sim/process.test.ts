@@ -11,8 +11,8 @@ import {Bench} from './testing/run-fibers.ts';
 describe('channel', () => {
   test.each([0, 1, 3, 100])(
     'capacity %i: every value arrives once, in order of its sender, whatever the schedule',
-    (capacity) => {
-      fc.assert(
+    async (capacity) => {
+      await fc.assert(
         fc.property(
           fc.nat(10_000),
           fc.integer({min: 1, max: 4}),

@@ -1,4 +1,4 @@
-// tools/build.ts: `npm run build`: plain JavaScript for Node >= 20 in dist/, with the library's types, the pages' templates and
+// tools/build.ts: `npm run build`: plain JavaScript in dist/, with the library's types, the pages' templates and
 // .proto files next to it.
 import {readdirSync, readFileSync} from 'node:fs';
 import {cp, writeFile} from 'node:fs/promises';
@@ -42,12 +42,12 @@ function licencesText(sources: readonly string[]): string {
   return [`${BUNDLE} contains these packages.\n`, ...texts].join('\n');
 }
 
-// Node may load module hooks in a thread of their own, which needs nothing else.
+// The hooks are imported only when a case is loaded, and need nothing else.
 await build({
   cwd: ROOT,
   input: 'library/file/case-hooks.ts',
   platform: 'node',
-  transform: {target: 'node20'},
+  transform: {target: 'node26'},
   output: {dir: DIST, format: 'esm', cleanDir: true},
 });
 const {code, sources} = await bundle(PROGRAMS);

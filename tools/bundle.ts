@@ -60,7 +60,7 @@ export async function bundle(programs: typeof PROGRAMS, ...plugins: Plugin[]): P
     input: ENTRY,
     platform: 'node',
     plugins: [...plugins, bundling(programs)],
-    transform: {target: 'node20'},
+    transform: {target: 'node26'},
   });
   const {output} = await build.generate({
     format: 'cjs',

@@ -92,7 +92,7 @@ async function findFailure(copy: MutantCopy, item: Item, cpuSecondsMax: number):
     verdict === 'violation' &&
     seed <= last &&
     (mutant === undefined || runScenario(name, {seed, overrides}).verdict === 'ok');
-  for (let [first, left] = [item.first, cpuSecondsMax]; first <= last && left > 0; ) {
+  for (let [first, left] = [item.first, cpuSecondsMax]; first <= last && left > 0;) {
     // One seed alone prints its record instead of a summary.
     const seeds = ['--seeds', `${first}..${Math.max(last, first + 1)}`, '--max-failures', '1', '--jobs', '1'];
     const options = [...(release === undefined ? [] : ['--release', release]), '--json', '--no-explain'];

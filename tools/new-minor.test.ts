@@ -27,11 +27,11 @@ test('most sets of releases reach it, and cases read them in the same way', () =
   for (const set of new Set(sets)) expect(releasesIn(set, set)).toEqual(all.filter((release) => isIn(set, release)));
 });
 
-test('scenarios draw it, upgrades end with it, and downgrades start from it', () => {
+test('scenarios draw it, upgrades end with it, and downgrades start from it', async () => {
   const hasNewest = (releases: readonly string[]): boolean => releases.map(minorOf).includes(newest);
-  expect(hasNewest(fc.sample(SINGLE_RELEASES, 300))).toBe(true);
-  expect(hasNewest(fc.sample(UPGRADE_PATHS, 300).map((path) => path.at(-1) ?? ''))).toBe(true);
-  expect(hasNewest(fc.sample(DOWNGRADE_PATHS, 300).map((path) => path[0] ?? ''))).toBe(true);
+  expect(hasNewest(await fc.sample(SINGLE_RELEASES, 300))).toBe(true);
+  expect(hasNewest((await fc.sample(UPGRADE_PATHS, 300)).map((path) => path.at(-1) ?? ''))).toBe(true);
+  expect(hasNewest((await fc.sample(DOWNGRADE_PATHS, 300)).map((path) => path[0] ?? ''))).toBe(true);
 });
 
 test('the README names it', () => {

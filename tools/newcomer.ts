@@ -1,6 +1,5 @@
-// tools/newcomer.ts: `npm run tool -- newcomer [--node 20,22,24]`: what a new user does. For each version of Node, it installs the package in an
-// empty project, and runs the examples of docs/examples/. The oldest Node also runs the commands of the README, and the newest
-// those of the other pages (tools/docs/examples/).
+// tools/newcomer.ts: `npm run tool -- newcomer`: what a new user does. It installs the package in two kinds of empty project, and runs
+// the examples of docs/examples/. One project also runs the commands of the README, and the other those of the other pages (tools/docs/examples/).
 // The package is that of the last commit: from its git URL, or as the tarball that a nightly template makes (newcomer-workflows.ts).
 import {chmodSync, cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
@@ -29,19 +28,18 @@ import {runTool} from './run-tool.ts';
 import {ROOT} from './source-files.ts';
 
 interface Setting {
-  readonly node: string;
+  /** Also the commands that depend on no kind of project. Otherwise it runs the other pages. */
+  readonly runsReadme: boolean;
   readonly npm: string;
   readonly from: 'git' | 'tarball';
   /** Of the user's package.json. */
-  readonly type?: 'commonjs' | 'module';
+  readonly type: 'commonjs' | 'module';
 }
 
-const SETTINGS: Readonly<Record<string, Setting>> = {
-  20: {node: '20.19.0', npm: '10', from: 'tarball', type: 'commonjs'},
-  22: {node: '22', npm: '11', from: 'git'},
-  24: {node: '24', npm: '12', from: 'git', type: 'module'},
-};
-const OLDEST_AND_NEWEST = '20,24';
+const SETTINGS: readonly Setting[] = [
+  {runsReadme: true, npm: '11', from: 'tarball', type: 'commonjs'},
+  {runsReadme: false, npm: '12', from: 'git', type: 'module'},
+];
 
 const INSTALL = 'npm install --no-audit --no-fund';
 const TARBALL = `etcdsim-${CODE_VERSION}.tgz`;
@@ -72,7 +70,7 @@ const passes = (command: string, firstLine?: string): Step => ({
   outputs: firstLine === undefined ? [] : [[firstLine, OMISSION]],
 });
 
-/** They take long, and depend on no kind of project. So only the oldest Node runs them. */
+/** They take long, and depend on no kind of project. So only one runs them. */
 const OWN_ONCE: readonly Step[] = [
   // The README's first example has written these pages.
   passes("cd README/etcdsim-out && grep -l '</html>' */index.html && grep -l '</html>' */run.html"),
@@ -96,8 +94,8 @@ const OWN: readonly Step[] = [
   passes('etcdsim run my-first-case.case.ts --seeds 1..2 --jobs 2'),
   passes('etcdsim new "my first case" --yaml && etcdsim run my-first-case.case.yaml'),
   passes("etcdsim run wrong.case.ts --no-explain | grep -F 'wrong.case.ts:8:10: expected 1, received 0'"),
-  // This folder has no socket of a server. On Node 20, pg-boss is not installed.
-  passes('etcdsim worker --queue "postgres:///none?host=$PWD" 2>&1 | grep -E \'needs Node 22.12|cannot be reached\''),
+  // This folder has no socket of a server.
+  passes('etcdsim worker --queue "postgres:///none?host=$PWD" 2>&1 | grep -F "cannot be reached"'),
   passes('node required.cjs', 'required'),
   passes('npx tsc'),
   passes('npx vitest run --maxWorkers 1 --testTimeout 60000 .test.ts'),
@@ -116,7 +114,7 @@ function asOtherUser(step: Step): Step[] {
   ];
 }
 
-/** Where commands run, and the folders of the user's Node and npm. */
+/** Where commands run, and the folders of the user's npm and packages. */
 interface Shell {
   readonly label: string;
   readonly cwd: string;
@@ -134,7 +132,7 @@ async function run(step: Step, {label, cwd, bin}: Shell): Promise<boolean> {
   return difference === undefined;
 }
 
-/** Without what `npm run` added for this checkout: the user must not find its Node or its tools. */
+/** Without what `npm run` added for this checkout: the user must not find its tools. */
 function usersEnvironment(bin: string): NodeJS.ProcessEnv {
   const isOfCheckout = /^(?:npm_(?!config_)|npm_config_(?:local_prefix|loglevel|user_agent|node_gyp)$|INIT_CWD$|NODE$)/;
   const kept = Object.entries(process.env).filter(([name]) => !isOfCheckout.test(name));
@@ -142,25 +140,19 @@ function usersEnvironment(bin: string): NodeJS.ProcessEnv {
   return {...Object.fromEntries(kept), PATH: [bin, ...path].join(delimiter), NO_COLOR: '1'};
 }
 
-/** The same packages as in tools/node. */
-function nodePackage(): string {
-  const platform = `${process.platform}-${process.arch}`;
-  return platform === 'darwin-arm64' ? `node-bin-${platform}` : `node-${platform}`;
-}
-
 async function trySetting(
-  {node, npm, from, type}: Setting,
+  {npm, from, type}: Setting,
   folder: string,
   once: readonly Step[],
   ofPages: readonly PageStep[],
 ): Promise<boolean> {
-  const label = `Node ${node}, npm ${npm}, ${from}, ${type ?? 'no type'}`;
-  const [runtime, cwd] = [join(folder, `node-${node}`), join(folder, `project-${node}`)];
+  const label = `npm ${npm}, ${from}, ${type}`;
+  const [runtime, cwd] = [join(folder, `npm-${npm}`), join(folder, `project-${type}`)];
   for (const one of [runtime, cwd]) {
     mkdirSync(one);
     writeFileSync(join(one, 'package.json'), JSON.stringify({private: true, type}));
   }
-  if (!(await run(passes(`${INSTALL} ${nodePackage()}@${node} npm@${npm}`), {label, cwd: runtime}))) return false;
+  if (!(await run(passes(`${INSTALL} npm@${npm}`), {label, cwd: runtime}))) return false;
   const shell = {label, cwd, bin: [runtime, cwd].map((one) => join(one, 'node_modules/.bin')).join(delimiter)};
   const source = from === 'git' ? `git+${pathToFileURL(ROOT).href}` : join(folder, TARBALL);
   const {devDependencies: own, dependencies} = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
@@ -168,7 +160,7 @@ async function trySetting(
     (name) => `${name}@${own[name] ?? dependencies[name]}`,
   );
   const installation = [
-    passes('node --version', `v${node}…`),
+    passes('npm --version', `${npm}.…`),
     ...(from === 'git' ? [passes('echo allow-git=root >>.npmrc')] : []),
     passes(`${INSTALL} --save-dev ${shellWord(source)}`),
     passes('npm ci --no-audit --no-fund'),
@@ -202,13 +194,7 @@ async function tryNights(folder: string): Promise<boolean> {
 }
 
 await runTool('newcomer', async () => {
-  const {values} = parseArgs({options: {node: {type: 'string', default: OLDEST_AND_NEWEST}}});
-  const settings = values.node.split(',').map((major) => {
-    const setting = SETTINGS[major];
-    if (setting === undefined)
-      throw new InputError(`--node: '${major}' is not one of ${Object.keys(SETTINGS).join(', ')}`);
-    return setting;
-  });
+  parseArgs({options: {}});
   const steps = stepsOf(manualPages());
   const folder = mkdtempSync(join(tmpdir(), 'etcdsim-newcomer-'));
   // Some commands run as another user.
@@ -216,18 +202,16 @@ await runTool('newcomer', async () => {
   const mirror = await useLocalMirror();
   try {
     const nights = await tryNights(folder);
-    // Without the tarball, the oldest Node has nothing to install.
+    // Without the tarball, one project has nothing to install.
     if (!existsSync(join(folder, TARBALL))) return EXIT_VIOLATION;
     const withBinary = steps.filter((step) => needsBinary(step, steps));
     if (!mirror.hasBinary) for (const {command} of withBinary) console.log(`SKIPPED without its binary: ${command}`);
     const once = [...OWN_ONCE, ...(mirror.hasBinary ? withBinary.flatMap(asOtherUser) : [])];
-    const oldest = Math.min(...settings.map(({node}) => Number.parseInt(node, 10)));
     const results = await Promise.all(
-      settings.map((setting) => {
-        const isOldest = Number.parseInt(setting.node, 10) === oldest;
-        const isOwn = ({path}: PageStep): boolean => (path === 'README.md' ? isOldest : setting === SETTINGS[24]);
+      SETTINGS.map((setting) => {
+        const isOwn = ({path}: PageStep): boolean => (path === 'README.md') === setting.runsReadme;
         const ofPages = steps.filter((step) => isOwn(step) && !withBinary.includes(step));
-        return trySetting(setting, folder, isOldest ? once : [], ofPages);
+        return trySetting(setting, folder, setting.runsReadme ? once : [], ofPages);
       }),
     );
     return [nights, ...results].every(Boolean) ? EXIT_OK : EXIT_VIOLATION;

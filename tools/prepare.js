@@ -1,7 +1,6 @@
 // tools/prepare.js: npm's `prepare`: builds dist/ when another project installs this one from a git URL or a folder. In a checkout,
 // an installation makes the bundle from which commands start faster. Plain JavaScript, because it must also start without the development tools.
 import {realpathSync} from 'node:fs';
-import module from 'node:module';
 import {dirname, sep} from 'node:path';
 
 const root = dirname(import.meta.dirname);
@@ -9,8 +8,6 @@ const root = dirname(import.meta.dirname);
 const started = realpathSync(process.env.INIT_CWD ?? '.');
 
 if (!`${started}${sep}`.startsWith(`${root}${sep}`)) {
-  // In the clone that npm makes, this is the user's Node, not that of tools/node.
-  if (!process.features.typescript) module.register('./strip-types.js', import.meta.url);
   await import('./build.ts');
 } else if (['install', 'ci'].includes(process.env.npm_command)) {
   try {

@@ -5,7 +5,6 @@
 import {writeFileSync} from 'node:fs';
 import {must} from '../base/assert.ts';
 import {hashText} from '../base/digest.ts';
-import {groupBy} from '../base/group-by.ts';
 import {InputError} from '../base/input-error.ts';
 import {workOfThread} from '../base/work.ts';
 import {targetsOf} from '../cli/campaign/campaign-targets.ts';
@@ -143,7 +142,7 @@ async function tableOf(release: string, all: AsyncIterable<Measured>, rarePart: 
     for (const one of blocks) callers.set(one, (callers.get(one) ?? new Set()).add(runs.length));
     runs.push([nameInTable(name), work]);
   }
-  const rare = [...groupBy([...callers], ([block]) => functionOf(block))]
+  const rare = [...Map.groupBy([...callers], ([block]) => functionOf(block))]
     .map(([name, own]) => [name, deepestOf(own.map(([, places]) => places))] as const)
     .filter(([, places]) => places.length <= rarePart * runs.length)
     .sort(([a], [b]) => (a < b ? -1 : 1));

@@ -32,7 +32,7 @@ jobs:
     runs-on: ubuntu-24.04
     # The old releases of etcd are Debian's packages.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --init --shm-size 2g
     timeout-minutes: 30
     strategy:

@@ -14,7 +14,7 @@ jobs:
     if: github.event_name == 'workflow_dispatch' || vars.PUBLISH_SITE == 'true'
     runs-on: ubuntu-24.04
     # The old releases of etcd are Debian's packages.
-    container: node:24-bookworm
+    container: node:26-bookworm
     timeout-minutes: 20
     permissions:
       contents: read

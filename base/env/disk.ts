@@ -7,15 +7,7 @@ import type {Fiber} from './fiber.ts';
 import type {FileImage} from './file-image.ts';
 
 export type DiskFaultCode =
-  | 'EIO'
-  | 'ENOSPC'
-  | 'ENOENT'
-  | 'EEXIST'
-  | 'EBADF'
-  | 'ENOTDIR'
-  | 'EISDIR'
-  | 'ENOTEMPTY'
-  | 'EWOULDBLOCK';
+  'EIO' | 'ENOSPC' | 'ENOENT' | 'EEXIST' | 'EBADF' | 'ENOTDIR' | 'EISDIR' | 'ENOTEMPTY' | 'EWOULDBLOCK';
 
 /**
  * The disk returns an error, because of an injected fault or because the name does not exist. The caller handles it.

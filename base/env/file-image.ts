@@ -60,7 +60,7 @@ const contentEnds = new WeakMap<FileImage, number>();
 export function contentEndOf(image: FileImage): number {
   let end = contentEnds.get(image);
   if (end !== undefined) return end;
-  for (end = image.length; end > 0; ) {
+  for (end = image.length; end > 0;) {
     const start = Math.max(0, end - PIECE_SIZE);
     end = start + sizeWithoutZeros(image.read(start, end - start));
     if (end > start) break;

@@ -8,8 +8,7 @@ import {collectIfGrown} from './collect-garbage.ts';
 
 /** `invalid`: a mistake in the user's input. */
 export type WorkerAnswer<Output> =
-  | {readonly kind: 'result'; readonly result: Output}
-  | {readonly kind: 'invalid'; readonly message: string};
+  {readonly kind: 'result'; readonly result: Output} | {readonly kind: 'invalid'; readonly message: string};
 
 /** Answers each input of the pool with what `work` returns. Both are plain data. */
 export function serve<Input, Output>(work: (input: Input) => Output | Promise<Output>): void {

@@ -27,7 +27,7 @@ function* bytesOf(path: string, limit?: LimitName): Generator<Uint8Array> {
     requireSize(stats.size);
     const buffer = Buffer.allocUnsafe(CHUNK_SIZE);
     // A pipe has no size until it ends.
-    for (let total = 0; ; ) {
+    for (let total = 0; ;) {
       const size = explained(path, 'read', () => readSync(file, buffer));
       if (size === 0) return;
       total += size;

@@ -1,5 +1,5 @@
 // base/testing/setup.ts: runs before each test file. Property tests draw the same inputs every time, so that a commit does not fail by chance.
-import module, {type ResolveHook} from 'node:module';
+import module, {type ResolveHookSync} from 'node:module';
 import * as fc from 'fast-check';
 import {expect, inject} from 'vitest';
 
@@ -18,10 +18,9 @@ if (!(PREPARED in globalThis)) {
   Object.assign(globalThis, {[PREPARED]: true});
   // Cases import the package by its name, as a user's do.
   const library = new URL('../../index.ts', import.meta.url).href;
-  const resolve: ResolveHook = (name, context, next) =>
+  const resolve: ResolveHookSync = (name, context, next) =>
     name === 'etcdsim' ? {url: library, shortCircuit: true} : next(name, context);
-  // The types are those of Node 20, which lacks this function.
-  (module as unknown as {registerHooks(hooks: {resolve: ResolveHook}): void}).registerHooks({resolve});
+  module.registerHooks({resolve});
   // toEqual() takes each byte as a property, and needs seconds for a few files.
   expect.addEqualityTesters([
     (a: unknown, b: unknown) =>

@@ -1,7 +1,6 @@
 // checkers/kv/space.ts: a request fails for want of space only for a reason: the alarm NOSPACE was active, or the database of a
 // member could not grow by what the request needs. And a member accepts no put for which its database has no room.
 // Source: etcd documentation, Maintenance, space quota; etcd: server/storage/quota.go, apply.go (applierV3Capped).
-import {groupBy} from '../../base/group-by.ts';
 import type {LoggedCall} from '../../history/call-log.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {KvStep, Operation} from '../../history/operation.ts';
@@ -32,7 +31,7 @@ export interface SpaceEvidence {
 /** Requests that were rejected although there was space, and the first put that was accepted without. The cluster began without alarms. */
 export function* checkSpace({operations, calls, rooms, alarmChanges}: SpaceEvidence): Generator<Finding> {
   const alarms = spansOf(alarmChanges);
-  const byMember = groupBy(rooms, ({member}) => member);
+  const byMember = Map.groupBy(rooms, ({member}) => member);
   /** Undefined: there was a reason. */
   const findingFor = (rejected: Rejected, request: Operation | LoggedCall): Finding | undefined => {
     const {callUs, returnUs} = rejected;

@@ -1,6 +1,6 @@
 // One injected violation each, and correct histories without findings; then the sweep compared with the search on
 // random histories.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import type {KeyValue, KvRequest, Operation, Outcome, StepResponse} from '../../history/operation.ts';
 import {etcdModel, toCalls} from '../models/etcd-search.ts';
@@ -277,7 +277,7 @@ const shape = fc.record({
 });
 
 describe('sweep, search and definition agree', () => {
-  test('on small histories, honest and corrupted, with the definition', () => {
+  test('on small histories, honest and corrupted, with the definition', async () => {
     const seen = {ok: 0, violation: 0, unknown: 0};
     const property = fc.property(shape, fc.integer({min: 1, max: 6}), fc.boolean(), (options, operationCount, lie) => {
       const drawn = randomHistory({...options, operationCount});
@@ -289,11 +289,11 @@ describe('sweep, search and definition agree', () => {
       seen[kind]++;
       if (!lie) expect(kind).toBe('ok');
     });
-    fc.assert(property, {seed: 3, numRuns: 1_000});
+    await fc.assert(property, {seed: 3, numRuns: 1_000});
     expect(seen.violation).toBeGreaterThan(50);
   });
 
-  test('on longer ones, wherever both end', () => {
+  test('on longer ones, wherever both end', async () => {
     let both = 0;
     const property = fc.property(shape, fc.integer({min: 7, max: 30}), fc.boolean(), (options, operationCount, lie) => {
       const drawn = randomHistory({...options, operationCount});
@@ -305,7 +305,7 @@ describe('sweep, search and definition agree', () => {
       both++;
       expect(sweep).toBe(search);
     });
-    fc.assert(property, {seed: 4, numRuns: 1_500});
+    await fc.assert(property, {seed: 4, numRuns: 1_500});
     expect(both).toBeGreaterThan(1_300);
   });
 

@@ -1,7 +1,6 @@
 // checkers/packages/answers.ts: a call through a package takes effect once, at one revision between its start and its end.
 // The revision in its header is not used, because a cached response has an old one.
 import {describeBytes} from '../../base/byte-string.ts';
-import {groupBy} from '../../base/group-by.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import {type KeyValue, type KvStep, type Operation, rpcOfRequest, type StepResponse} from '../../history/operation.ts';
 import {INTERMEDIARY_CLIENT, type OwnKeyPackage, type PackageCall, stepsIn} from '../../history/package-calls.ts';
@@ -128,7 +127,7 @@ export function checkRepeatedWrites(
     .flatMap(({key, kv}) =>
       kv !== undefined && key.startsWith(`/${name}/`) ? [{key, value: givenValue(name, kv.value)}] : [],
     );
-  return [...groupBy(stored, (pair) => JSON.stringify(pair)).values()].flatMap(([pair, ...again]) => {
+  return [...Map.groupBy(stored, (pair) => JSON.stringify(pair)).values()].flatMap(([pair, ...again]) => {
     if (pair === undefined) return [];
     const {key, value} = pair;
     const allowed = puts.filter((put) => put.key === key && (put.value === value || put.ignoreValue === true)).length;

@@ -1,5 +1,5 @@
 // The search compared with the definition of linearizability, for every model; then its other guarantees.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import type {RegisterInput, RegisterOutput} from '../../history/readers/jepsen-register.ts';
 import type {KvInput, KvOutput} from '../../history/readers/porcupine-kv.ts';
@@ -84,18 +84,18 @@ function plain<State, Input, Output>(model: Model<State, Input, Output>): Model<
 }
 
 describe('the search says what the definition says', () => {
-  function agrees<State, Input, Output, Reference>(
+  async function agrees<State, Input, Output, Reference>(
     model: Model<State, Input, Output>,
     exchange: fc.Arbitrary<readonly [Input, Output]>,
     reference: Model<Reference, Input, Output>,
-  ): void {
+  ): Promise<void> {
     const verdicts = {ok: 0, violation: 0, unknown: 0, error: 0};
     const property = fc.property(history(exchange, 6), (calls) => {
       const {verdict} = checkCalls(model, calls);
       verdicts[verdict]++;
       expect(verdict).toBe(isLinearizable(plain(reference), calls) ? 'ok' : 'violation');
     });
-    fc.assert(property, {seed: 7, numRuns: 1500});
+    await fc.assert(property, {seed: 7, numRuns: 1500});
     expect(verdicts.ok).toBeGreaterThan(100);
     expect(verdicts.violation).toBeGreaterThan(100);
   }
@@ -105,23 +105,23 @@ describe('the search says what the definition says', () => {
   test('key-value store as one object', () => agrees(kvWholeModel(['a', 'b']), kvExchange, kvWholeModel(['a', 'b'])));
 });
 
-test('partitioned and whole key-value models agree on longer histories', () => {
+test('partitioned and whole key-value models agree on longer histories', async () => {
   const property = fc.property(history(kvExchange, 14), (calls) => {
     expect(checkCalls(kvWholeModel(['a', 'b']), calls).verdict).toBe(checkCalls(kvByKeyModel, calls).verdict);
   });
-  fc.assert(property, {seed: 8, numRuns: 300});
+  await fc.assert(property, {seed: 8, numRuns: 300});
 });
 
-test('short cuts (readers first, twins) change no verdict on longer histories', () => {
+test('short cuts (readers first, twins) change no verdict on longer histories', async () => {
   const property = fc.property(history(registerExchange, 12), (calls) => {
     expect(searchPartition(registerModel, calls, 1e6).kind).toBe(
       searchPartition(plain(registerModel), calls, 1e6).kind,
     );
   });
-  fc.assert(property, {seed: 9, numRuns: 500});
+  await fc.assert(property, {seed: 9, numRuns: 500});
 });
 
-test('partial linearizations respect the model and real time; a whole one holds every answered call', () => {
+test('partial linearizations respect the model and real time; a whole one holds every answered call', async () => {
   const property = fc.property(history(registerExchange, 10), (calls) => {
     const result = searchPartition(registerModel, calls, 1e6);
     for (const partial of [result.linearization, ...result.partials]) {
@@ -142,7 +142,7 @@ test('partial linearizations respect the model and real time; a whole one holds 
         true,
       );
   });
-  fc.assert(property, {seed: 10, numRuns: 500});
+  await fc.assert(property, {seed: 10, numRuns: 500});
 });
 
 describe('budget and findings', () => {

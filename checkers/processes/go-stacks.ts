@@ -1,7 +1,6 @@
 // checkers/processes/go-stacks.ts: stacks of running Go programs for findings, in the form in which Go prints them.
 
 import type {GoFrame, Goroutine} from '../../base/go-process.ts';
-import {groupBy} from '../../base/group-by.ts';
 import {plainFunctionName} from '../../history/findings/crash-site.ts';
 
 const STACKS_SHOWN = 8;
@@ -41,7 +40,7 @@ function goroutineText({isWaiting, createdBy: {name, file, line}, stack}: Gorout
 
 /** Equal stacks are shown once, with their number. */
 export function goroutinesText(goroutines: readonly Goroutine[]): string {
-  const groups = [...groupBy(goroutines, (one) => goroutineText(one)).values()].slice(0, STACKS_SHOWN);
+  const groups = [...Map.groupBy(goroutines, (one) => goroutineText(one)).values()].slice(0, STACKS_SHOWN);
   return groups.flatMap((equal) => (equal[0] === undefined ? [] : goroutineText(equal[0], equal.length))).join('\n\n');
 }
 

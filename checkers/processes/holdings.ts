@@ -1,7 +1,6 @@
 // checkers/processes/holdings.ts: what one process holds, by the place that has created it.
 
 import type {Goroutine, HeapReading, Opened} from '../../base/go-process.ts';
-import {groupBy} from '../../base/group-by.ts';
 import {plainFunctionName} from '../../history/findings/crash-site.ts';
 import {goroutinesText, isOfEtcd, ownFrameOf, placeOf, stackText} from './go-stacks.ts';
 import {heapChange} from './growth.ts';
@@ -24,7 +23,7 @@ export type Holdings = ReadonlyMap<string, Holding>;
 
 export function goroutinesIn(goroutines: readonly Goroutine[]): Holding[] {
   const all = goroutines.filter(isOfEtcd);
-  return [...groupBy(all, ({createdBy}) => plainFunctionName(createdBy.name))].map(([place, own]) => ({
+  return [...Map.groupBy(all, ({createdBy}) => plainFunctionName(createdBy.name))].map(([place, own]) => ({
     rule: 'goroutines-leak',
     place,
     amount: own.length,
@@ -40,8 +39,8 @@ type Counts = readonly (readonly [Stack, number])[];
 const lineOf = (stack: Stack): string => `${placeOf(stack)}:${ownFrameOf(stack)?.line}`;
 
 function byLine(rule: Holding['rule'], resource: Resource, counts: Counts, scale: Scale): Holding[] {
-  return [...groupBy(counts, ([stack]) => holderOf(resource, stack))].flatMap(([holder, held]) =>
-    [...groupBy(held, ([stack]) => lineOf(stack))].map(([line, own]) => {
+  return [...Map.groupBy(counts, ([stack]) => holderOf(resource, stack))].flatMap(([holder, held]) =>
+    [...Map.groupBy(held, ([stack]) => lineOf(stack))].map(([line, own]) => {
       const [[stack] = [[]]] = own.toSorted(([, a], [, b]) => b - a);
       const count = own.reduce((sum, [, one]) => sum + one, 0);
       const bound = boundOf(holder, scale);

@@ -1,6 +1,5 @@
 // checkers/processes/leaks.ts: a process leaks what grows with each repetition of some actions, if no timeout takes it back.
 
-import {groupBy} from '../../base/group-by.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {Subject} from '../../history/findings/rule.ts';
 import {type Interval, steadyGrowth} from './growth.ts';
@@ -40,7 +39,7 @@ export class LeakReadings {
       const kept = (holding?.amount ?? 0) - (this.readings[0]?.get(key)?.amount ?? 0);
       return holding === undefined || kept < rate * repetitions ? [] : {...holding, rate};
     });
-    return [...groupBy(leaks, ({rule, place}) => `${rule} ${place}`).values()].flatMap(([first, ...others]) => {
+    return [...Map.groupBy(leaks, ({rule, place}) => `${rule} ${place}`).values()].flatMap(([first, ...others]) => {
       if (first === undefined) return [];
       const {rule, place, stack} = first;
       const count = Math.floor(others.reduce((sum, {rate}) => sum + rate, first.rate));

@@ -28,7 +28,7 @@ test('every file has a check, and installs one commit in the stock image', () =>
     const text = readFileSync(join(EXAMPLES, name), 'utf8');
     expect(new Set(text.match(/\S*https?:\/\/\S+/g))).toEqual(new Set(['git+https://HOST/PATH/etcdsim.git#COMMIT']));
     expect(text).not.toMatch(/\b(make|go) build\b/);
-    expect(new Set(text.match(/(?<=(image|container): ).*/g))).toEqual(new Set(['node:24']));
+    expect(new Set(text.match(/(?<=(image|container): ).*/g))).toEqual(new Set(['node:26']));
   }
 });
 

@@ -328,7 +328,7 @@ test('the signatures are those of the present causes', () => {
   expect(Object.keys({...bugs, ...BUG_TRAITS}).filter((id) => !KNOWN_BUGS.has(id))).toEqual([]);
 });
 
-test('the search finds each occurrence of each phrase once', () => {
+test('the search finds each occurrence of each phrase once', async () => {
   const phrases = allPhrases(readSignatures());
   const search = new PhraseSearch(phrases);
   const forms = phrases.map(squeezed);
@@ -342,7 +342,7 @@ test('the search finds each occurrence of each phrase once', () => {
     );
     expect(found.sort()).toEqual(expected.sort());
   });
-  fc.assert(property, {numRuns: 50});
+  await fc.assert(property, {numRuns: 50});
 });
 
 test('an exit that the next start has got past comes after the exit of that start', async () => {

@@ -2,7 +2,7 @@
 import {spawnSync} from 'node:child_process';
 import {cpSync, existsSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {delimiter, dirname, join} from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {afterAll, beforeAll, describe, expect, test, vi} from 'vitest';
 import {buildGo} from '../../base/testing/go-build.ts';
 import {findDelve, findGo} from '../../base/testing/outside.ts';
@@ -160,7 +160,7 @@ describe.runIf(go !== undefined && delve !== undefined)('stress', () => {
       '.*',
     );
     await fc.assert(
-      fc.asyncProperty(fc.array(part, {maxLength: 7}), async (parts) => {
+      fc.property(fc.array(part, {maxLength: 7}), async (parts) => {
         const chosen = await chosenTests(parts.join(''), async (expression) => linesOf(`-test.list=${expression}`));
         expect([...chosen.values()].flatMap(namesOf).sort()).toEqual(namesOf(parts.join('')).sort());
       }),

@@ -229,7 +229,6 @@ export class CiSystem {
     const {npm, environment = closed} = this.options;
     const env = {
       ...environment,
-      // npm 12 needs a newer Node than the system may have.
       PATH: [npm, dirname(process.execPath), environment['PATH']].join(delimiter),
       NO_COLOR: '1',
       ETCDSIM_CORES: '1',

@@ -43,16 +43,7 @@ interface HeldPermission {
 }
 
 export type HeldPart =
-  | 'key'
-  | 'store'
-  | 'compaction'
-  | 'lease'
-  | 'auth'
-  | 'user'
-  | 'role'
-  | 'alarm'
-  | 'member'
-  | 'downgrade';
+  'key' | 'store' | 'compaction' | 'lease' | 'auth' | 'user' | 'role' | 'alarm' | 'member' | 'downgrade';
 
 /** The properties of one thing in words, always the same ones in the same order: 'a TTL of 2 s', 'no keys'. */
 export type Aspects = readonly string[];

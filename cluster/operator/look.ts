@@ -77,7 +77,7 @@ export function* settledLook(
   // With a member of 2.0, who leads decides whether there is a cluster version.
   const hasVersion = clusterVersionWanted(members) !== undefined;
   let last = '';
-  for (let sinceUs = 0; ; ) {
+  for (let sinceUs = 0; ;) {
     const atUs = env.clock.monotonicUs();
     const looks: MemberLook[] = [];
     for (const member of members) {

@@ -65,7 +65,7 @@ function* execute(
   });
   client.start();
   let failure: StepFailure | undefined;
-  for (let done = 0; done < requests.length && failure === undefined; ) {
+  for (let done = 0; done < requests.length && failure === undefined;) {
     const request = requests[done] as KvRequest;
     const id = recorder.call(number, request, recorder.now(), root?.name);
     const outcome = outcomeOf(request, yield* client.call(callOf(request)));

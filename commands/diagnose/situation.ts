@@ -9,13 +9,7 @@ import type {ClusterState} from '../../deployment/examination/states/state.ts';
 import {minorsBetween, releasesOf, SIMULATED} from '../../server-core/release/released.ts';
 
 export type Condition =
-  | 'diverged'
-  | 'corrupt-alarm'
-  | 'nospace-alarm'
-  | 'skipped-minor'
-  | 'mixed-minors'
-  | 'downgrade'
-  | 'changed-address';
+  'diverged' | 'corrupt-alarm' | 'nospace-alarm' | 'skipped-minor' | 'mixed-minors' | 'downgrade' | 'changed-address';
 
 export interface Situation extends Evidence {
   readonly clusterVersion: string | undefined;

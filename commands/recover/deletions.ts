@@ -2,7 +2,6 @@
 // broken, and the keys can be read at an earlier revision until it is compacted.
 import type {ByteString} from '../../base/byte-string.ts';
 import type {FileData} from '../../base/env/file-image.ts';
-import {groupBy} from '../../base/group-by.ts';
 import {dbContent} from '../../server-core/datadir/db-content.ts';
 import {readDb} from '../../server-core/datadir/db-file.ts';
 import {readablePair} from '../../server-core/datadir/readable-pair.ts';
@@ -66,7 +65,7 @@ export function largeDeletionsIn(database: FileData): Deletion[] {
   // A compaction that has begun already refuses reads.
   const {scheduledCompactRevision, finishedCompactRevision} = dbContent('db', db);
   const compacted = Math.max(scheduledCompactRevision, finishedCompactRevision);
-  return [...groupBy([...absent.values()], (one) => one.run)]
+  return [...Map.groupBy([...absent.values()], (one) => one.run)]
     .filter(([{liveCount}, {length}]) => length >= LARGE_COUNT || (length >= HALF_COUNT_MIN && 2 * length >= liveCount))
     .slice(-DELETIONS_MAX)
     .reverse()

@@ -3,7 +3,7 @@ import {createHash} from 'node:crypto';
 import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {gzipSync} from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {beforeAll, describe, expect, onTestFinished, test, vi} from 'vitest';
 import {bytesOf} from '../../base/env/file-image.ts';
 import {LIMITS} from '../../base/limits.ts';
@@ -98,7 +98,7 @@ describe('random folders and archives', () => {
   });
 
   test('each planted thing is accounted for once, and packing changes nothing', async () => {
-    const property = fc.asyncProperty(shapes(2), async (shape) => {
+    const property = fc.property(shapes(2), async (shape) => {
       const results = [];
       for (const isPacked of [false, true]) {
         const expected = [['input', 'first.db']];

@@ -1,6 +1,6 @@
 // What can still be read of a damaged database.
 import {join} from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {beforeAll, expect, test} from 'vitest';
 import {readInputs} from '../../deployment/examination/inputs/inputs.ts';
 import {readablePartOf} from '../../deployment/examination/inputs/readable-keys.ts';
@@ -62,9 +62,9 @@ test('an empty file has no keys, and a directory without the file has no such pa
   expect(readablePartOf(await inputOf(without(had.files, '/db')))).toBeUndefined();
 });
 
-test('whatever bytes are changed, it ends with no more keys than were written', () => {
+test('whatever bytes are changed, it ends with no more keys than were written', async () => {
   const change = fc.tuple(fc.nat(had.db.length / PAGE - 1), fc.nat(100), fc.nat(255));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change, {maxLength: 30}), (changes) => {
       const db = Buffer.from(had.db);
       for (const [page, at, byte] of changes) db[page * PAGE + at] = byte;

@@ -2,7 +2,7 @@
 // for the value in the bytes of a file shows what an input contains, without any of our readers.
 import {rmSync} from 'node:fs';
 import {join} from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {beforeAll, expect, test} from 'vitest';
 import {examine} from '../../deployment/examination/examine.ts';
 import {digestOf, hasValue} from '../../deployment/examination/stored/contents.ts';
@@ -123,7 +123,7 @@ const numbersIn = (files) =>
 
 test('what a recovery drops from any input is counted as lost, and with damage at least doubted', async () => {
   const seen = {proved: 0, counted: 0, disagreeing: 0};
-  const rule = fc.asyncProperty(outages, async (given) => {
+  const rule = fc.property(outages, async (given) => {
     const saved = savedOf(given);
     const {outage, all} = await judged(saved);
     const filesIn = (names) =>
@@ -171,7 +171,7 @@ function visiblyOld({past, directories, backups}, how) {
 test('an input that is visibly old or cut can supply data, but never improves the verdict on the same data', async () => {
   let unprovedCount = 0;
   const additions = fc.oneof(fc.constantFrom('earlier copies', 'an earlier quorum'), cut);
-  const rule = fc.asyncProperty(outages, additions, async (given, how) => {
+  const rule = fc.property(outages, additions, async (given, how) => {
     const added = visiblyOld(given, how);
     fc.pre(added.length > 0);
     const before = await judged(savedOf(given));
@@ -201,7 +201,7 @@ test('an archive or database that was not read forbids the proof', async () => {
     ({backup}) => ({'cut.db': backup.slice(0, -700)}),
     ({backup}) => ({more: new Map([['newer.db', Buffer.from(backup).fill(7, 0, 8192)]])}),
   );
-  const rule = fc.asyncProperty(outages, unread, async (given, add) => {
+  const rule = fc.property(outages, unread, async (given, add) => {
     const whole = {...given, directories: [0, 1, 2].map((member) => ({member, moment: 2, damages: []}))};
     for (const one of [given, whole]) {
       const saved = savedOf(one);

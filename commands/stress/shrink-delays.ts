@@ -77,7 +77,7 @@ class Shrinker {
 
   private async shorten(fromUs: number, changed: (us: number) => Partial<Slowness>): Promise<void> {
     if (fromUs <= DELAY_US_MIN || (await this.accepts(changed(DELAY_US_MIN)))) return;
-    for (let [passesUs, failsUs] = [DELAY_US_MIN, fromUs]; failsUs > passesUs * PRECISION; ) {
+    for (let [passesUs, failsUs] = [DELAY_US_MIN, fromUs]; failsUs > passesUs * PRECISION;) {
       const us = rounded(Math.sqrt(passesUs * failsUs));
       if (us <= passesUs || us >= failsUs) return;
       if (await this.accepts(changed(us))) failsUs = us;

@@ -1,6 +1,5 @@
 // commands/stress/wording.ts: a failure of a test in one sentence, and what was tried.
 import {posix} from 'node:path';
-import {groupBy} from '../../base/group-by.ts';
 import {printable} from '../../base/printable.ts';
 import {counted, grouped, listed, someOf} from '../../reports/format.ts';
 import type {MadeDelay} from '../../scenarios/go-test/delay-traps.ts';
@@ -74,7 +73,7 @@ export function untestedLines(searches: readonly TestSearch[]): string[] {
     const why = whyUntested(search);
     return why === undefined ? [] : [{test: search.test, why}];
   });
-  return [...groupBy(labelled, ({why}) => why)].map(([why, all]) => {
+  return [...Map.groupBy(labelled, ({why}) => why)].map(([why, all]) => {
     const names = all.map(({test}) => test);
     return printable(`${why}: ${someOf(names, why.startsWith('NOT TESTED') ? Number.POSITIVE_INFINITY : 4)}`);
   });

@@ -1,5 +1,4 @@
 // commands/upgrade/with-configs.ts: what the members' configurations add to the answer.
-import {groupBy} from '../../base/group-by.ts';
 import type {ConfigProblem, SettingChange} from '../../deployment/config/changed-config.ts';
 import type {MemberConfig} from '../../deployment/config/member-config.ts';
 import {changesOnRoute} from '../../deployment/config/on-route.ts';
@@ -46,7 +45,7 @@ export function withConfigs(
       ...[...warned, ...ignored].filter(({loses}) => loses !== undefined),
     ].map((change): ConfigProblem => ({...change, release: to})),
   );
-  const ofFiles = groupBy(
+  const ofFiles = Map.groupBy(
     [...configChanges.flatMap(({image}) => image.problems), ...restartProblemsOf(configs)],
     ({what}) => what,
   );

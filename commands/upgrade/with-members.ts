@@ -1,6 +1,5 @@
 // commands/upgrade/with-members.ts: an answer for members whose settings differ.
 // All members of a run have the same flags. So each distinct set of flags has its own runs, and any problem counts.
-import {groupBy} from '../../base/group-by.ts';
 import {flagsOnRoute, type UserFlags} from '../../deployment/steps/flags.ts';
 import {stagesFrom} from '../../deployment/steps/route.ts';
 import {stepsOf} from '../../deployment/steps/steps.ts';
@@ -15,7 +14,7 @@ export function upgradesOfMembers(upgrade: Upgrade, ofMembers: readonly UserFlag
   const releases = stagesFrom(upgrade.route, upgrade.now).map(({release}) => release);
   const keyOf = (flags: UserFlags): string =>
     JSON.stringify(Object.entries(flagsOnRoute(releases, flags, false)).sort());
-  const distinct = groupBy(ofMembers, keyOf);
+  const distinct = Map.groupBy(ofMembers, keyOf);
   distinct.delete(keyOf(upgrade.flags));
   // The cluster's own command line has the flags of all members, so it has shown those that a release rejects.
   return [...distinct.keys()].sort().map((key) => ({...upgrade, flags: distinct.get(key)?.[0] ?? {}, commandLine: {}}));

@@ -1,6 +1,6 @@
 // deployment/binaries/image-layer.ts: the uncompressed bytes of a layer, checked against its digest.
 import {createHash, type Hash} from 'node:crypto';
-import {pipeline, type Transform} from 'node:stream';
+import {pipeline} from 'node:stream';
 import zlib from 'node:zlib';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
@@ -19,13 +19,9 @@ function decompressorFor(head: Buffer, place: string): Decompressor | undefined 
   const format = formatOfHead(head);
   if (format === 'gzip') return (chunks) => pipeline(chunks, zlib.createGunzip(OPTIONS), () => undefined);
   if (format !== 'packed') return undefined;
-  // The types are those of Node 20, which lacks this function.
-  const {createZstdDecompress} = zlib as {createZstdDecompress?: (options: object) => Transform};
-  if (isZstd(head) && createZstdDecompress !== undefined)
-    return (chunks) => unzstd(chunks, () => createZstdDecompress(OPTIONS));
-  const problem = isZstd(head) ? 'zstd, which needs Node 22.15 or newer' : 'a format other than gzip and zstd';
+  if (isZstd(head)) return (chunks) => unzstd(chunks, () => zlib.createZstdDecompress(OPTIONS));
   throw new InputError(
-    `${place}: a layer is compressed with ${problem}; \`skopeo copy SOURCE docker-archive:etcd.tar\` writes plain layers`,
+    `${place}: a layer is compressed with a format other than gzip and zstd; \`skopeo copy SOURCE docker-archive:etcd.tar\` writes plain layers`,
   );
 }
 

@@ -1,5 +1,5 @@
 // deployment/binaries/release-server.ts: reads files from the server that has etcd's releases, through the user's proxy.
-// Node's own fetch ignores the proxy variables before Node 24, so this uses undici.
+// Node's own fetch reads the proxy variables only if the user asks for that at the start, so this uses undici.
 import {BlockList, isIP} from 'node:net';
 import {unescape as unescapeQuery} from 'node:querystring';
 import {Agent, type Dispatcher, EnvHttpProxyAgent, request} from 'undici';

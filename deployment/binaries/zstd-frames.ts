@@ -25,7 +25,7 @@ class Reader {
   }
 
   async *pieces(size: number): AsyncGenerator<Buffer> {
-    for (let left = size; left > 0; ) {
+    for (let left = size; left > 0;) {
       if (!(await this.hasMore())) throw new Error('it ends within a frame of zstd');
       const piece = this.rest.subarray(0, left);
       this.rest = this.rest.subarray(piece.length);
@@ -53,7 +53,7 @@ async function* frameOf(reader: Reader, magic: Buffer): AsyncGenerator<Buffer> {
     descriptor,
     await reader.bytes(1 - isSingleSegment + dictionaryBytes + contentSizeBytes),
   ]);
-  for (let isLast = false; !isLast; ) {
+  for (let isLast = false; !isLast;) {
     const header = await reader.bytes(3);
     const bits = header.readUIntLE(0, 3);
     isLast = (bits & 1) === 1;

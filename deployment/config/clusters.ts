@@ -1,7 +1,6 @@
 // deployment/config/clusters.ts: tells the clusters in the user's configurations apart.
 // Guarantee: members are in different clusters only if the files show that. Without evidence, they are one cluster.
 import {dirname, sep} from 'node:path';
-import {groupBy} from '../../base/group-by.ts';
 import {labelOf} from './look-alikes.ts';
 import type {ConfigForm, MemberConfig, Unexamined} from './member-config.ts';
 import {countingSettings} from './rules.ts';
@@ -91,7 +90,7 @@ function withUntied(groups: readonly Group[], untied: Group): Group[] {
     const [only, other] = near.length > 1 ? inFolder : near;
     return only !== undefined && other === undefined ? only : `${namespace} ${hasSeveralStarters && starter}`;
   };
-  const byHome = groupBy(untied, homeOf);
+  const byHome = Map.groupBy(untied, homeOf);
   const alone = [...byHome].flatMap(([home, members]) => (typeof home === 'string' ? [members] : []));
   return [...groups.map((group) => [...group, ...(byHome.get(group) ?? [])]), ...alone];
 }
@@ -139,7 +138,7 @@ function withoutRepeatedNames(group: Group, depth = 0): Group[] {
   const segmentsOf = (config: MemberConfig): string[] => originOf(config).split(sep);
   if (!hasMemberTwice(group)) return [group];
   if (group.every((config) => segmentsOf(config).length <= depth)) return splitAtRepeats(group);
-  const parts = groupBy(group, (config) => segmentsOf(config)[depth]);
+  const parts = Map.groupBy(group, (config) => segmentsOf(config)[depth]);
   return [...parts.values()].flatMap((part) => withoutRepeatedNames(part, depth + 1));
 }
 
@@ -174,7 +173,7 @@ const namesFor = ({label, origin, configs: [first]}: Unnamed): string[] =>
 
 /** In the order of the configurations, and then all that was not examined. */
 export function clustersOf(configs: Group, unexamined: readonly Unexamined[] = []): ConfiguredCluster[] {
-  const byTies = groupBy(configs, (config) => tiesOf(config).length > 0);
+  const byTies = Map.groupBy(configs, (config) => tiesOf(config).length > 0);
   const tied = withStaticPods(withUntied(tiedGroups(byTies.get(true) ?? []), byTies.get(false) ?? []));
   const places = new Map(configs.map((config, at) => [config, at]));
   const inOrder = (a: MemberConfig | undefined, b: MemberConfig | undefined): number =>
@@ -186,8 +185,8 @@ export function clustersOf(configs: Group, unexamined: readonly Unexamined[] = [
     ...groups.map(unnamedOf),
     ...unexamined.map((one) => ({label: one.name, origin: originOf(one), configs: [], unexamined: one})),
   ];
-  const wishCounts = groupBy(all.flatMap(namesFor), (name) => name);
-  const namesakes = groupBy(all, ({label, origin}) => label ?? origin);
+  const wishCounts = Map.groupBy(all.flatMap(namesFor), (name) => name);
+  const namesakes = Map.groupBy(all, ({label, origin}) => label ?? origin);
   return all.map((cluster) => {
     const common = cluster.label ?? cluster.origin;
     const numbered = (): string => `${common}#${(namesakes.get(common) ?? []).indexOf(cluster) + 1}`;

@@ -2,7 +2,6 @@
 // Rendered manifests mix all forms. And a member's file is read again for each change, which must not cost more in a
 // file with hundreds of clusters.
 import {assert} from '../../base/assert.ts';
-import {groupBy} from '../../base/group-by.ts';
 import {formOfObject, formOfYaml, mayStartEtcd} from './form-of.ts';
 import {excerptOf, type LineRange, lineAt} from './lines.ts';
 import type {ConfigFile, ConfigForm} from './member-config.ts';
@@ -119,7 +118,7 @@ class Splitter {
     const [workloads, named] =
       ofSite(candidates).length > 0 ? [ofSite(twins), ofSite(candidates)] : [twins, candidates];
     if (workloads.length === named.length) return named[workloads.indexOf(object)];
-    const areEqual = groupBy(named, ({tree, node}) => tree.source(node)).size === 1;
+    const areEqual = Map.groupBy(named, ({tree, node}) => tree.source(node)).size === 1;
     return workloads.length === 1 || areEqual ? named.at(-1) : undefined;
   }
 }

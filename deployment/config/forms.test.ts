@@ -41,7 +41,7 @@ const FATAL = fc.constantFrom(
 const HARMLESS = ['max-wals', '7'];
 const WAYS = Object.entries({...AS_FLAG, ...AS_VARIABLE, ...AS_KEY});
 
-test.each(WAYS)('%s: a fatal setting is found and replaced, and a harmless one passes', (_, way) => {
+test.each(WAYS)('%s: a fatal setting is found and replaced, and a harmless one passes', async (_, way) => {
   const property = fc.property(FATAL, fc.constantFrom('', '\n', '\n# a note\n'), ([name, value], end) => {
     const files = Object.fromEntries(Object.entries(way(name, value)).map(([path, text]) => [path, text + end]));
     const {safety, configProblems, configChanges} = answerFor(files);
@@ -51,7 +51,7 @@ test.each(WAYS)('%s: a fatal setting is found and replaced, and a harmless one p
     const names = config.settings.map((one) => one.name);
     if (byHand.length === 0) expect([names.includes('feature-gates'), names.includes(name)]).toEqual([true, false]);
   });
-  fc.assert(property, {numRuns: 5});
+  await fc.assert(property, {numRuns: 5});
   const {safety, upgrade, unreadSettings} = answerFor(way(...HARMLESS));
   expect([safety, upgrade.flags['max-wals'], unreadSettings]).toEqual(['no-problem-found', '7', []]);
 });

@@ -71,7 +71,7 @@ describe.skipIf(CHECKS === undefined)('with the checks of workflows', () => {
     expect(listed.sort()).toEqual(Object.keys(schema().properties).sort());
   });
 
-  test('a Compose file has the settings that `docker compose config` gives it, or says that it does not know them', () => {
+  test('a Compose file has the settings that `docker compose config` gives it, or says that it does not know them', async () => {
     let [count, comparedCount] = [0, 0];
     const property = fc.property(project, (drawn) => {
       const folder = join(root, `p${++count}`);
@@ -90,7 +90,7 @@ describe.skipIf(CHECKS === undefined)('with the checks of workflows', () => {
       const seen = ({settings, release}) => [release, readingOf(settings, '3.5.33').flags];
       expect(seen(ours)).toEqual(seen(theirs));
     });
-    fc.assert(property, {numRuns: 60});
+    await fc.assert(property, {numRuns: 60});
     expect(comparedCount).toBeGreaterThan(count / 2);
   });
 });

@@ -1,5 +1,4 @@
 // deployment/config/on-route.ts: the members' configurations on the way of an upgrade, and the flags of the simulation.
-import {groupBy} from '../../base/group-by.ts';
 import {InputError} from '../../base/input-error.ts';
 import {nearestNames} from '../../base/nearest.ts';
 import {flagNamed, flagsOf} from '../../server-core/release/flags.ts';
@@ -69,7 +68,7 @@ function flagsOfMember(config: MemberConfig, releases: readonly string[]): Confi
  * smallest. Names, addresses and paths are those of the first member.
  */
 export function joinedFlags(all: readonly UserFlags[]): UserFlags {
-  const byName = groupBy(all.flatMap(Object.entries), ([name]): string => name);
+  const byName = Map.groupBy(all.flatMap(Object.entries), ([name]): string => name);
   const order = (a: string, b: string): number =>
     Number(isOn(b)) - Number(isOn(a)) || a.localeCompare(b, 'en', {numeric: true});
   const joined = [...byName].map(([name, entries]) => {

@@ -1,6 +1,5 @@
 // deployment/config/own-release.ts: whether the settings of a member fit the release that its file names.
 // A change of only the tag leaves settings that the new release rejects or ignores. No route is left to show them then.
-import {groupBy} from '../../base/group-by.ts';
 import {nearestNames} from '../../base/nearest.ts';
 import {formsIn} from '../../server-core/release/flag-forms.ts';
 import {flagNamed, flagsOf, hasFlagNamed} from '../../server-core/release/flags.ts';
@@ -56,7 +55,7 @@ export function problemsOnOwnRelease(
     ...problemsOfMember(config, releaseOf(config)),
     ...problemsOfUrls([config], [releaseOf(config)]),
   ]);
-  return [...groupBy(all, ({what}) => what).values()].flatMap((same) => same.slice(0, 1));
+  return [...Map.groupBy(all, ({what}) => what).values()].flatMap((same) => same.slice(0, 1));
 }
 
 /** No member starts or the cluster cannot go this way, so a simulation would say nothing. */

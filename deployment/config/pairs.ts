@@ -1,7 +1,6 @@
 // deployment/config/pairs.ts: finds each cluster of a change among the clusters before that change.
 // Guarantee: a cluster counts as new only if no cluster from before is left that it could be.
 import {basename} from 'node:path';
-import {groupBy} from '../../base/group-by.ts';
 import {type ConfiguredCluster, tiesOf} from './clusters.ts';
 
 /** `ambiguous`: several clusters have its name, and the files do not show which of them it was. */
@@ -35,8 +34,8 @@ function pairsAmong(after: readonly ConfiguredCluster[], before: readonly Config
     free.delete(old);
   };
   const pairBy = (markOf: (cluster: ConfiguredCluster) => string): void => {
-    const olds = groupBy([...free], markOf);
-    for (const [mark, [only, other]] of groupBy([...open], markOf))
+    const olds = Map.groupBy([...free], markOf);
+    for (const [mark, [only, other]] of Map.groupBy([...open], markOf))
       if (only !== undefined && other === undefined && olds.get(mark)?.length === 1) pair(only, olds.get(mark)?.[0]);
   };
   for (const markOf of MARKS) pairBy(markOf);
@@ -55,7 +54,7 @@ function mayBeOneObject(a: ConfiguredCluster, b: ConfiguredCluster): boolean {
 }
 
 export function pairsOf(after: readonly ConfiguredCluster[], before: readonly ConfiguredCluster[]): Pairs {
-  const [news, olds] = [groupBy(after, ({label}) => label), groupBy(before, ({label}) => label)];
+  const [news, olds] = [Map.groupBy(after, ({label}) => label), Map.groupBy(before, ({label}) => label)];
   const labels = new Set([...news.keys(), ...olds.keys()]);
   const all = [...labels].map((label) => pairsAmong(news.get(label) ?? [], olds.get(label) ?? []));
   const predecessors = new Map(all.flatMap((pairs) => [...pairs.predecessors]));

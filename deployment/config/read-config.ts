@@ -2,7 +2,6 @@
 // Guarantee: whatever could give etcd a setting is in `settings` or in `unread`, or the file is rejected.
 import {basename, dirname, resolve} from 'node:path';
 import {assert, must} from '../../base/assert.ts';
-import {groupBy} from '../../base/group-by.ts';
 import {InputError} from '../../base/input-error.ts';
 import {flagNamed} from '../../server-core/release/flags.ts';
 import {parseRelease} from '../../server-core/release/release.ts';
@@ -210,7 +209,10 @@ function commandLineReaders(file: ConfigFile, given: GivenFiles): MemberReader[]
     return [(files) => withEnvironment({settings: flagsIn(commands.flat(), files)}, files)];
   const nameIn = ({settings}: Contents): string => settings.findLast(({name}) => name === 'name')?.value ?? '';
   const startsByName = (around: NamedFiles): Contents[][] => [
-    ...groupBy(readScript(commands, {file, variables: [], around, isOneOfMany: commands.length > 1}), nameIn).values(),
+    ...Map.groupBy(
+      readScript(commands, {file, variables: [], around, isOneOfMany: commands.length > 1}),
+      nameIn,
+    ).values(),
   ];
   // Reading collects the files that are named, so each member reads the script for itself.
   return startsByName(new NamedFiles(file, given)).map((_, part) => (files) => {

@@ -2,7 +2,6 @@
 // ConfigMaps and Secrets that it names. Kubernetes: "Define Dependent Environment Variables".
 import {dirname} from 'node:path';
 import type {Node} from 'yaml';
-import {groupBy} from '../../base/group-by.ts';
 import {argumentsAt} from './command.ts';
 import {expanded, expandedText} from './expand.ts';
 import {CONTAINER, LIFECYCLE, noteKeys, POD, STATEFUL_SET} from './known-keys.ts';
@@ -37,7 +36,7 @@ export function objectsNamed(
   namespace: string | undefined,
 ): readonly KubernetesObject[] {
   const keyOf = ({kind, name}: typeof wanted): string => `${kind} ${name}`;
-  const index = INDEXES.get(file) ?? groupBy(objectsIn(file), keyOf);
+  const index = INDEXES.get(file) ?? Map.groupBy(objectsIn(file), keyOf);
   INDEXES.set(file, index);
   const named = index.get(keyOf(wanted)) ?? [];
   const own = named.filter((one) => one.namespace === namespace);

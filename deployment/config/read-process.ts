@@ -1,7 +1,6 @@
 // deployment/config/read-process.ts: follows a command to the etcd that it starts: through `sh -c`, scripts and
 // containers. Whatever could give etcd a setting on that way, and is not understood, is reported.
 import {posix} from 'node:path';
-import {groupBy} from '../../base/group-by.ts';
 import {flagNamed} from '../../server-core/release/flags.ts';
 import {argumentsAt, flagsIn, flagsInVariables, variablesIn} from './command.ts';
 import {containerRunIn} from './container-run.ts';
@@ -175,7 +174,7 @@ export function readScript(commands: readonly (readonly Word[])[], scope: Scope,
 /** A script can start etcd in several branches. A setting of any of them counts. */
 export function merged(starts: readonly Contents[]): Contents | undefined {
   const all = starts.flatMap(({settings}) => settings);
-  const groups = groupBy(all, ({path, line, written, span}) => `${path} ${line} ${written} ${span?.start}`);
+  const groups = Map.groupBy(all, ({path, line, written, span}) => `${path} ${line} ${written} ${span?.start}`);
   return starts[0] && {...starts[0], settings: [...groups.values()].flatMap((same) => same.slice(-1))};
 }
 

@@ -2,7 +2,6 @@
 
 import {must} from '../../base/assert.ts';
 import type {FileData} from '../../base/env/file-image.ts';
-import {groupBy} from '../../base/group-by.ts';
 import {InputError} from '../../base/input-error.ts';
 import type {MemberData} from '../../cluster/engines/model/simulated-options.ts';
 import type {ImportedDir, ImportedMember} from '../../server-core/datadir/import-dir.ts';
@@ -46,7 +45,7 @@ export function dataOfDirs(given: readonly UserFiles[], from: string | undefined
   for (const one of given) refuseFile(one);
   const {sources, release} = importAll(given, from === undefined ? {} : {release: from}, next);
   // A wiped member can have founded a cluster of its own. The examination tells that from a mistake in the paths.
-  for (const own of groupBy(sources, ({dir}) => dir.clusterId).values()) requireOneCluster(own);
+  for (const own of Map.groupBy(sources, ({dir}) => dir.clusterId).values()) requireOneCluster(own);
   const dirs = sources.map(({dir}) => dir);
   const newest = dirs.reduce((best, dir) => (lastIndexOf(dir) > lastIndexOf(best) ? dir : best));
   const voters = newest.members.filter(({isLearner}) => !isLearner);

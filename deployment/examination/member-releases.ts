@@ -1,5 +1,4 @@
 // deployment/examination/member-releases.ts: which release each member runs. Its own answer counts first, then its text log, its image and its WAL.
-import {groupBy} from '../../base/group-by.ts';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import {listed} from '../../reports/format.ts';
@@ -55,7 +54,7 @@ export function memberReleases(facts: ClusterFacts | undefined, inputs: ReleaseI
     ),
     ...members.map((one) => ({name: nameOf(one), release: one.minorInWal, hasRun: true})),
   ];
-  return [...groupBy(claims, ({name}) => name)]
+  return [...Map.groupBy(claims, ({name}) => name)]
     .filter(([name]) => live === undefined || members.some((one) => nameOf(one) === name))
     .map(([name, own]) => own.find(({release}) => release !== undefined) ?? {name, release: undefined, hasRun: false})
     .sort((a, b) => a.name.localeCompare(b.name, 'en', {numeric: true}));
@@ -63,7 +62,7 @@ export function memberReleases(facts: ClusterFacts | undefined, inputs: ReleaseI
 
 /** `m1 and m2 have 3.7.5; m3 has 3.6.18` */
 export const releasesText = (members: readonly MemberRelease[]): string =>
-  [...groupBy(members, ({release}) => release)]
+  [...Map.groupBy(members, ({release}) => release)]
     .map(([release, same]) => {
       const names = listed(same.map(({name}) => name));
       if (release === undefined) return `no input shows the release of ${names}`;

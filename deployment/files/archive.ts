@@ -231,7 +231,7 @@ async function* checked(chunks: AsyncIterable<Buffer>, expected: number): AsyncG
 /** The zeros of preallocated files need no space. The caller sets the size of the file at the end. */
 export function writeUnlessZeros(file: number, chunk: Buffer, offset: number): void {
   if (chunk[0] === 0 && chunk.subarray(1).equals(chunk.subarray(0, -1))) return;
-  for (let at = 0; at < chunk.length; ) at += writeSync(file, chunk, at, chunk.length - at, offset + at);
+  for (let at = 0; at < chunk.length;) at += writeSync(file, chunk, at, chunk.length - at, offset + at);
 }
 
 /** The folder of one archive. */

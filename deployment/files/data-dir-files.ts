@@ -131,7 +131,7 @@ function largeFile(path: string, shown: string, sizeBytes: number): FileImage {
   let blockAt = 0;
   const read = (offset: number, length: number): Uint8Array => {
     const bytes = memoryFor(shown, Math.max(0, Math.min(length, sizeBytes - offset)));
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const count = readSync(file, bytes, at, Math.min(bytes.length - at, READ_SIZE_MAX), offset + at);
       if (count === 0)
         throw new InputError(`${shown}: the file became shorter; copy the directory of a stopped member`);

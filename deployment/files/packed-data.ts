@@ -2,7 +2,6 @@
 // how the user chooses among them.
 import {join, posix} from 'node:path';
 import {imageOf} from '../../base/env/file-image.ts';
-import {groupBy} from '../../base/group-by.ts';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import {listed} from '../../reports/format.ts';
@@ -92,7 +91,7 @@ function requireOneChoice(path: string, dirs: readonly UserFiles[], option: stri
 
 /** The shortest paths that have one cluster each, with their directories. */
 function choicesOf(dirs: readonly UserFiles[], depth: number): string[] {
-  const groups = groupBy(dirs, ({path}) => path.split('/').slice(0, depth).join('/'));
+  const groups = Map.groupBy(dirs, ({path}) => path.split('/').slice(0, depth).join('/'));
   const singles: UserFiles[] = [];
   const choices = [...groups].flatMap(([folder, group]) => {
     const isDeepest = group.every(({path}) => path.split('/').length <= depth);
@@ -101,7 +100,7 @@ function choicesOf(dirs: readonly UserFiles[], depth: number): string[] {
     else return [`${folder} (${group.map(({path}) => path.slice(folder.length + 1) || '.').join(', ')})`];
     return [];
   });
-  const clusters = [...groupBy(singles, (dir) => ownerOf(dir)?.clusterId).values()];
+  const clusters = [...Map.groupBy(singles, (dir) => ownerOf(dir)?.clusterId).values()];
   const lists = clusters.flatMap((group) => (isOneCluster(group) ? [group] : group.map((dir) => [dir])));
   return [...choices, ...lists.map((group) => group.map(({path}) => path).join(','))];
 }

@@ -1,6 +1,5 @@
 // deployment/plan/script.ts: a runbook as one script for all machines. shell/driver.sh has the part that is the same in each.
 // Guarantee: it contains no password, and passes ShellCheck.
-import {groupBy} from '../../base/group-by.ts';
 import {listed} from '../../reports/format.ts';
 import {type Script, wrappedLine} from '../../reports/upgrade/upgrade-page.ts';
 import {word} from './lines.ts';
@@ -82,7 +81,7 @@ function stepFunction({functionName, step, members, before, after}: Placed): str
 }
 
 function stepChoice(placed: readonly Placed[]): string[] {
-  const cases = [...groupBy(placed, ({step}) => step.number)].flatMap(([number, variants]) => {
+  const cases = [...Map.groupBy(placed, ({step}) => step.number)].flatMap(([number, variants]) => {
     const names = variants.flatMap(({members = []}) => members);
     const refusal = `${number}/*) stop ${word(`step ${number} is only for ${listed(names)}.`)} ;;`;
     const chosen = variants.map(({functionName, step, members}) => {

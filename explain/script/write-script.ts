@@ -1,7 +1,6 @@
 // explain/script/write-script.ts: makes a script from the transcript of a run. Calls that overlapped follow each
 // other in the order of their responses, and of all faults only the ends of processes remain.
 
-import {groupBy} from '../../base/group-by.ts';
 import {onlyReads, rpcNameOf, serviceOf} from '../../base/rpcs.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {TranscribedCall, TranscribedStart, Transcript} from '../../cluster/control/members/transcript.ts';
@@ -200,7 +199,7 @@ function withJoinedStarts(actions: readonly Action[]): Action[] {
     const last = joined[at];
     if (action.do !== 'start' || last?.do !== 'start') joined.push(action);
     else {
-      const byMember = groupBy([...last.starts, ...action.starts], ({member}) => member);
+      const byMember = Map.groupBy([...last.starts, ...action.starts], ({member}) => member);
       joined[at] = {do: 'start', starts: [...byMember.values()].flatMap((starts) => starts.slice(-1))};
     }
   }

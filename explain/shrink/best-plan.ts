@@ -216,7 +216,7 @@ export class BestPlan {
     // Runs with repetitions cost more, and more repetitions can make up for a change that was accepted by luck.
     const usual = plan.repeat === undefined ? WITNESSES : WITNESSES - 1;
     const wanted = lacksAid(plan, this.best.plan) ? WITNESSES_WITHOUT_AID : usual;
-    for (let passes = 0; witnesses.length < wanted; ) {
+    for (let passes = 0; witnesses.length < wanted;) {
       const run = this.run(plan, this.newSeed++, 'once');
       if (run !== undefined) witnesses.push(run);
       else if (witnesses.length === 0 || ++passes > 1) return undefined;

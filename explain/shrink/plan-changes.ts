@@ -1,7 +1,6 @@
 // explain/shrink/plan-changes.ts: the changes that make a plan smaller or simpler, and those that let a smaller plan still fail. shrink-plan.ts has their order.
 
 import {DEFAULTS} from '../../base/defaults.ts';
-import {groupBy} from '../../base/group-by.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
@@ -242,7 +241,7 @@ export function singleFaults({faults, steps, requests = []}: Plan, endUs: number
   if (faults.length < 2 || steps.length > 0 || requests.length > 0) return [];
   const shapeOf = (fault: Fault): string => JSON.stringify({...fault, atUs: 0, durationUs: 0});
   const before = faults.filter(({atUs}) => atUs < endUs + REST_US).toSorted((a, b) => b.atUs - a.atUs);
-  const shapes = [...groupBy(before, shapeOf).values()].slice(0, SINGLE_FAULTS_MAX);
+  const shapes = [...Map.groupBy(before, shapeOf).values()].slice(0, SINGLE_FAULTS_MAX);
   return shapes.flatMap((alike) =>
     alike.slice(-1).map((fault): Change => {
       const atUs = Math.min(fault.atUs, SINGLE_FAULT_US);

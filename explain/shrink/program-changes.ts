@@ -1,6 +1,5 @@
 // explain/shrink/program-changes.ts: guesses at the one fault that the failure of the user's program needs. A run that
 // passes lasts as long as the whole program, so a good guess saves most of the time of shrinking.
-import {groupBy} from '../../base/group-by.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import {type Fault, isClientFault} from '../../cluster/control/faults/fault-schema.ts';
 import type {RunRecord} from '../../history/run-record.ts';
@@ -36,7 +35,7 @@ function suspects({faults}: Plan, {timeline, findings, warnings = []}: RunRecord
     );
   const causes = [...findings, ...warnings].flatMap(({rule}) => CAUSES[rule] ?? []);
   const rank = ({kind}: Fault): number => (causes.includes(kind) ? causes.indexOf(kind) : causes.length);
-  const sorts = groupBy(latestFirst, (fault) => `${fault.kind} ${'at' in fault ? fault.at : ''}`);
+  const sorts = Map.groupBy(latestFirst, (fault) => `${fault.kind} ${'at' in fault ? fault.at : ''}`);
   return [...sorts.values()].flatMap((alike) => alike.slice(0, 1)).toSorted((a, b) => rank(a) - rank(b));
 }
 

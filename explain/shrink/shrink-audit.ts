@@ -1,7 +1,6 @@
 // explain/shrink/shrink-audit.ts: removes the parts of an audit that its failure does not need: rounds and restarts first,
 // then requests, and at last their operations and options. The audit still judges each request that remains.
 
-import {groupBy} from '../../base/group-by.ts';
 import {partsByHalves} from '../../base/halves.ts';
 import {type AuditParts, isOptionalPart} from '../../cluster/setup/steps/audit-settings.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
@@ -82,7 +81,7 @@ function removeParts(search: BestPlan, audit: number, last: string): void {
 
 /** Parts with one name are often all needless, such as the reads after each change. The most frequent name comes first. */
 function removeKinds(search: BestPlan, audit: number, candidates: () => string[]): void {
-  const kinds = [...groupBy(candidates(), nameOf)].toSorted(([, a], [, b]) => b.length - a.length);
+  const kinds = [...Map.groupBy(candidates(), nameOf)].toSorted(([, a], [, b]) => b.length - a.length);
   for (const [name] of kinds) {
     const paths = candidates().filter((path) => nameOf(path) === name);
     if (paths.length > 2) search.attempt(without(audit, paths));

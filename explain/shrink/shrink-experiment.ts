@@ -150,7 +150,7 @@ function removeMoves(search: BestPlan, mayChange: boolean): void {
 function simplifyCalls(search: BestPlan): void {
   const count = callsIn(search.best.plan).length;
   for (let place = count > FEW_CALLS ? -1 : count - 1; place >= 0; place--) {
-    for (let at = 0; !search.isEarly; ) {
+    for (let at = 0; !search.isEarly;) {
       const call = callsIn(search.best.plan)[place];
       const simpler = call && simplerCalls(call)[at];
       if (simpler === undefined) break;

@@ -353,7 +353,7 @@ class Shrinker {
   private lowerRate(): void {
     const now = this.plan.traffic.operationsPerSecond;
     // 0 is no limit: each client sends its next request at once.
-    for (let rates = RATES.filter((rate) => rate < now || now === 0); rates.length > 0; ) {
+    for (let rates = RATES.filter((rate) => rate < now || now === 0); rates.length > 0;) {
       const half = Math.floor((rates.length - 1) / 2);
       const slower = set('traffic', {operationsPerSecond: rates[half] ?? now});
       rates = this.search.attempt(slower, this.isLong ? 'much' : 'usual')

@@ -69,7 +69,7 @@ export class RequestShrinker {
     const times = [...new Set(this.plan.faults.map(({atUs}) => atUs))].toSorted((a, b) => a - b);
     const endsBefore = (at: number): boolean => search.attempt((plan) => untilFailure(plan, (times[at] ?? 0) - 1));
     if (this.plan.steps.length > 0 || times.length < 2 || !endsBefore(times.length - 1)) return;
-    for (let [needed, enough] = [1, times.length - 1]; needed < enough; ) {
+    for (let [needed, enough] = [1, times.length - 1]; needed < enough;) {
       const half = Math.floor((needed + enough) / 2);
       if (endsBefore(half)) enough = half;
       else needed = half + 1;
@@ -133,7 +133,7 @@ export class RequestShrinker {
 
   /** After a change that works, the list is made again. It continues at the same place, because the earlier ones have failed. */
   private repeat(changes: () => readonly Change[]): void {
-    for (let at = 0; !this.search.isEarly; ) {
+    for (let at = 0; !this.search.isEarly;) {
       const change = changes()[at];
       if (change === undefined) return;
       if (!this.search.attempt(change)) at++;

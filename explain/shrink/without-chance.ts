@@ -2,7 +2,6 @@
 // the leader, the place of a stall, and what a power cut has lost. Other seeds then fail too, and so do smaller plans.
 
 import {isDeepStrictEqual} from 'node:util';
-import {groupBy} from '../../base/group-by.ts';
 import {type Fault, waitsForStep} from '../../cluster/control/faults/fault-schema.ts';
 import {roleOf} from '../../cluster/control/faults/file-roles.ts';
 import {namesMoments} from '../../cluster/control/faults/function-fault.ts';
@@ -227,7 +226,7 @@ export function stallsBefore(moments: Moments, member: string | undefined, until
   const recent = moments.calls.filter(
     (one) => one.member === member && one.atUs <= untilUs && untilUs - one.atUs <= SOON_US,
   );
-  const byGoroutine = groupBy(recent.toReversed(), ({stack}) => stack.findLast(isOfEtcd)?.name);
+  const byGoroutine = Map.groupBy(recent.toReversed(), ({stack}) => stack.findLast(isOfEtcd)?.name);
   const effect = {how: 'stall', delayUs: WIDE_STALL_US, untilUs} as const;
   return [...byGoroutine.values()].flatMap(([last]) => (last && faultAt(last, moments, effect)) ?? []);
 }

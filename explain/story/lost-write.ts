@@ -1,7 +1,6 @@
 // explain/story/lost-write.ts: several checks can notice a lost write: as an old value, as a revision that goes back, or as two writes with one
 // revision. For a user it is one failure. This finds the write, and the clients that notice its loss.
 
-import {groupBy} from '../../base/group-by.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {RULES} from '../../history/findings/rules.ts';
 import {isWrongData} from '../../history/findings/same-failure.ts';
@@ -39,7 +38,7 @@ export function lostWriteIn(record: RunRecord, finding: Finding): LostWrite | un
   const writes = operations.filter(
     (one) => (one.request.kind === 'put' || others.includes(one.id)) && one.outcome.kind === 'ok',
   );
-  const byRevision = groupBy(writes, revisionOf);
+  const byRevision = Map.groupBy(writes, revisionOf);
   const stopsUs = timeline.flatMap(({kind, atUs}) => (kind === 'stop' ? [atUs] : []));
   const reuseOf = (write: Operation): Operation | undefined =>
     byRevision

@@ -43,7 +43,7 @@ export class EdnScanner {
 export function parseEdn(text: string): Edn {
   try {
     // Tags stay as they are: an error can have any.
-    return parseEDNString(text, {mapAs: 'map', tagHandlers: {inst: (value) => value}}) as Edn;
+    return parseEDNString(text, {mapAs: 'map', tagHandlers: {inst: (value: unknown) => value}}) as Edn;
   } catch (error) {
     throw new EdnError(`not EDN: ${(error as Error).message}`);
   }

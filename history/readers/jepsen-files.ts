@@ -133,7 +133,7 @@ class Maps implements Syntax {
   }
 
   take(line: string, number: number): string | undefined {
-    for (let at = 0; ; ) {
+    for (let at = 0; ;) {
       if (!this.scanner.isInside) {
         const [between = ''] = /^[\s,[\]()]*(?:;.*|#[\w.]+\s*(?=\{))?/.exec(line.slice(at)) ?? [];
         for (const char of between.split(';', 1)[0] ?? '')

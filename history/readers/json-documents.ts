@@ -24,7 +24,7 @@ export function readJsonDocuments(text: string, place: string): JsonDocument[] {
     counted = Math.max(counted, offset);
     return line;
   };
-  for (let start = afterSpace(text, 0); start < text.length; ) {
+  for (let start = afterSpace(text, 0); start < text.length;) {
     const number = lineAt(start);
     const refuse = (reason: string) => new InputError(`${place}: line ${number}: ${reason}`);
     if (text[start] !== '{') throw refuse(`not a JSON object: ${quoteLine(text.slice(start, start + 100))}`);

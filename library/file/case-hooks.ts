@@ -1,8 +1,7 @@
-// library/file/case-hooks.ts: Node's module hooks for the code of cases. With them a case loads in the same way on every Node, in
+// library/file/case-hooks.ts: Node's module hooks for the code of cases. With them a case loads in the same way in
 // projects of every module type, inside node_modules, and where etcdsim is not installed next to it.
-// They never wait for `next`, so they serve both module.register and module.registerHooks.
 import {existsSync} from 'node:fs';
-import type {LoadHook, ResolveHook} from 'node:module';
+import type {LoadHookSync, ResolveHookSync} from 'node:module';
 import {createRequire} from 'node:module';
 import {fileURLToPath} from 'node:url';
 import {readText} from '../../base/host/text-file.ts';
@@ -17,7 +16,7 @@ const USERS_JAVASCRIPT = /^file:(?!.*\/node_modules\/).*\.js$/;
 const MODULE_SYNTAX = /^(?:import\s+[\w{*'"]|export\s+(?:default|const|let|function|async|class|\{|\*))/m;
 
 /** 'etcdsim' is the copy that runs the case. TypeScript may name its neighbours as tsc allows: './a', './a.js' or './a.ts'. */
-export const resolve: ResolveHook = (name, context, next) => {
+export const resolve: ResolveHookSync = (name, context, next) => {
   if (name === 'etcdsim') return {url: LIBRARY, shortCircuit: true};
   const {parentURL = ''} = context;
   if (!name.startsWith('.') || !TYPESCRIPT.test(parentURL)) return next(name, context);
@@ -26,7 +25,7 @@ export const resolve: ResolveHook = (name, context, next) => {
 };
 
 /** A file with `import` or `export` is a module, whatever the nearest package.json says. */
-export const load: LoadHook = (url, context, next) => {
+export const load: LoadHookSync = (url, context, next) => {
   const isTypeScript = TYPESCRIPT.test(url);
   if (url.startsWith(OWN) || !(isTypeScript || USERS_JAVASCRIPT.test(url))) return next(url, context);
   const path = fileURLToPath(url);
@@ -42,7 +41,7 @@ interface Refusal {
   readonly startLine?: number;
 }
 
-/** Types become spaces, as in newer versions of Node, so lines and columns stay. Enums and the like need new code, with a source map. */
+/** Types become spaces, as in Node itself, so lines and columns stay. Enums and the like need new code, with a source map. */
 function withoutTypes(text: string, filename: string): string {
   const {transformSync} = createRequire(import.meta.url)(
     '@swc/wasm-typescript',

@@ -5,16 +5,14 @@ import {pathToFileURL} from 'node:url';
 import {InputError} from '../../base/input-error.ts';
 
 const HOOKS = new URL(import.meta.url.endsWith('.ts') ? './case-hooks.ts' : './case-hooks.js', import.meta.url).href;
-/** From this version on, module.register is deprecated. In older ones, module.registerHooks is missing or changes how CommonJS loads. */
-const REGISTER_HOOKS_FROM = 25;
 
-let registered: Promise<void> | undefined;
+let registered: Promise<unknown> | undefined;
 let importCount = 0;
 let needsSourceMaps = process.sourceMapsEnabled;
 
 /** The default export of the file. Throws InputError. */
 export async function importCase(path: string): Promise<unknown> {
-  registered ??= registerHooks();
+  registered ??= import(HOOKS).then(module.registerHooks);
   await registered;
   const url = pathToFileURL(resolve(path)).href;
   importCount++;
@@ -29,11 +27,6 @@ export async function importCase(path: string): Promise<unknown> {
     needsSourceMaps ||= module.findSourceMap(url) !== undefined;
     if (--importCount === 0) process.setSourceMapsEnabled(needsSourceMaps);
   }
-}
-
-async function registerHooks(): Promise<void> {
-  if (Number.parseInt(process.versions.node, 10) < REGISTER_HOOKS_FROM) return module.register(HOOKS);
-  (module as unknown as {registerHooks(hooks: unknown): void}).registerHooks(await import(HOOKS));
 }
 
 function reasonOf(error: unknown, file: string): string {

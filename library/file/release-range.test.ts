@@ -21,9 +21,9 @@ test.each([
   expect(describeReleases(releasesIn(range, 'test'))).toBe(expected);
 });
 
-test('what is printed can be given as a range', () => {
+test('what is printed can be given as a range', async () => {
   const all = releasesIn('0.4-3.7', 'test');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.subarray(all, {minLength: 1}), (releases) => {
       expect(releasesIn(describeReleases(releases), 'test')).toEqual(releases);
     }),

@@ -101,7 +101,7 @@ async function untilSettled({sim: {kernel}}: SimulatedCluster, change: Promise<v
     isSettled = true;
   };
   change.then(settle, settle);
-  for (let goesOn = true; goesOn && !isSettled && kernel.nowUs < endUs; ) {
+  for (let goesOn = true; goesOn && !isSettled && kernel.nowUs < endUs;) {
     for (let i = 0; i < EVENTS_AT_ONCE; i++) goesOn = kernel.step();
     await answersArrive();
   }

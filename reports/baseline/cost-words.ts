@@ -1,5 +1,4 @@
 // reports/baseline/cost-words.ts: the sentences and the table about the costs of two builds.
-import {groupBy} from '../../base/group-by.ts';
 import {counted, duration, grouped, listed} from '../format.ts';
 import {acceptLine} from './baseline-words.ts';
 import type {CostDifference, CostSummary, Measure, ReportedCost} from './cost-summary.ts';
@@ -69,7 +68,7 @@ export function costCells(one: ReportedCost): string[] {
 
 /** Of the differences with one name in one action, such as bytes and objects, only the first. */
 export function mainCosts({differences}: CostSummary): ReportedCost[] {
-  const kinds = groupBy(differences, ({action, name, baseline, build}) => `${action} ${name} ${build > baseline}`);
+  const kinds = Map.groupBy(differences, ({action, name, baseline, build}) => `${action} ${name} ${build > baseline}`);
   return [...kinds.values()].flatMap((all) => all.slice(0, 1));
 }
 

@@ -1,5 +1,4 @@
 // reports/baseline/differential-words.ts: the sentences about the differential test and its changes of behaviour.
-import {groupBy} from '../../base/group-by.ts';
 import type {TrustRow} from '../campaign/trust-row.ts';
 import {counted, grouped, listed, someOf} from '../format.ts';
 import type {BehaviourChange, DifferentialSummary} from './differential-summary.ts';
@@ -31,9 +30,9 @@ function callersText(callers: readonly (string | undefined)[]): string {
 /** The sentence of each change, without a full stop. Requests with the same effect for the same callers share one. */
 export function sharedTexts(changes: readonly BehaviourChange[]): Map<BehaviourChange, string> {
   const texts = new Map<BehaviourChange, string>();
-  for (const same of groupBy(changes, ({effect, context}) => `${effect}\n${context}`).values()) {
-    const bySubject = [...groupBy(same, ({subject}) => subject)];
-    for (const [callers, own] of groupBy(bySubject, ([, all]) => callersText(all.map(({caller}) => caller)))) {
+  for (const same of Map.groupBy(changes, ({effect, context}) => `${effect}\n${context}`).values()) {
+    const bySubject = [...Map.groupBy(same, ({subject}) => subject)];
+    for (const [callers, own] of Map.groupBy(bySubject, ([, all]) => callersText(all.map(({caller}) => caller)))) {
       const {effect, context} = same[0] as BehaviourChange;
       const subjects = someOf(own.map(([subject]) => subject).filter(Boolean));
       const isLong = context.length > CONTEXT_LENGTH_MAX;

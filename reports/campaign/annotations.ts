@@ -1,7 +1,6 @@
 // reports/campaign/annotations.ts: a campaign as workflow commands of GitHub Actions: one annotation for each cause,
 // new ones first, and then those for changed lines that never ran.
 
-import {groupBy} from '../../base/group-by.ts';
 import {printable} from '../../base/printable.ts';
 import type {ReportedCost} from '../baseline/cost-summary.ts';
 import {costAdvice, costCells, isOpenWarning, placeLines} from '../baseline/cost-words.ts';
@@ -59,7 +58,7 @@ export function annotationLines(report: CampaignReport): string[] {
 function costAnnotations(report: CampaignReport): Annotation[] {
   const {cost} = report;
   if (cost === undefined) return [];
-  return [...groupBy(cost.differences.filter(isOpenWarning), ({name}) => name)].map(([name, all]) => {
+  return [...Map.groupBy(cost.differences.filter(isOpenWarning), ({name}) => name)].map(([name, all]) => {
     const first = all[0] as ReportedCost;
     const [action, measure, baseline, build, change] = costCells(first);
     return {

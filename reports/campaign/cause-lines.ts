@@ -1,7 +1,6 @@
 // reports/campaign/cause-lines.ts: the causes of a campaign in a given number of lines. The first causes get whole entries
 // with their commands. As the room runs out, the others get one line each, and the rest is only counted.
 
-import {groupBy} from '../../base/group-by.ts';
 import {counted} from '../format.ts';
 import {requestText, whereText} from '../story/lead-text.ts';
 import {clipped, WIDTH, wrapped} from '../wrap.ts';
@@ -73,7 +72,7 @@ function entriesOf(causes: readonly ReportedCause[], report: CampaignReport, fol
 
 /** '12 further causes in the report: 2 NEW data, 10 NEW minor' */
 export function furtherText(causes: readonly ReportedCause[], report: CampaignReport): string {
-  const kinds = groupBy(causes, (cause) => `${statusWord(cause, report)} ${cause.severity}`);
+  const kinds = Map.groupBy(causes, (cause) => `${statusWord(cause, report)} ${cause.severity}`);
   const counts = [...kinds].map(([kind, {length}]) => `${length} ${kind}`);
   return `${counted(causes.length, 'further cause')} in the report: ${counts.join(', ')}`;
 }

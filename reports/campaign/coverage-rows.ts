@@ -1,6 +1,5 @@
 // reports/campaign/coverage-rows.ts: what a campaign has reached, in words.
 
-import {groupBy} from '../../base/group-by.ts';
 import {counted, grouped} from '../format.ts';
 import type {
   BranchesOfPackage,
@@ -116,7 +115,7 @@ function branchesReached(all: readonly BranchesOfPackage[]): string {
 /** The total, and a line for each package with the places of the others. */
 export function branchRow(packages: readonly BranchesOfPackage[]): TrustRow {
   const lineOf = (one: BranchesOfPackage): string => {
-    const byFile = [...groupBy(one.notReached, ({file}) => file)];
+    const byFile = [...Map.groupBy(one.notReached, ({file}) => file)];
     const places = byFile.map(([file, own]) => `${file}:${own.map(({line}) => line).join(', ')}`);
     return `${one.name}: ${branchesReached([one])}${places.length === 0 ? '' : `; not reached: ${places.join('; ')}`}`;
   };

@@ -1,6 +1,5 @@
 // reports/campaign/review.ts: the final text of a pull request: what a reviewer needs, in few lines. The page has the rest.
 import {listedName} from '../../base/case-path.ts';
-import {groupBy} from '../../base/group-by.ts';
 import {acceptLine} from '../baseline/baseline-words.ts';
 import type {ReportedCost} from '../baseline/cost-summary.ts';
 import {amountText, changeText, costText, MEASURE_WORDS, mainCosts, whereText} from '../baseline/cost-words.ts';
@@ -45,7 +44,7 @@ function changeEntries(report: CampaignReport): Entry[] {
   const all = openChanges(report).flatMap((change) =>
     (change.sharedTexts ?? [change.text]).map((text) => ({text, change})),
   );
-  return [...groupBy(all, ({text}) => text)].map(([text, [first]]): Entry => {
+  return [...Map.groupBy(all, ({text}) => text)].map(([text, [first]]): Entry => {
     const {line, others = []} = first?.change ?? {};
     const also = others.slice(0, OTHERS_MAX).map((other) => `    and ${cut(other)}`);
     return [`  ${cut(text)}${at(line)}`, ...also];
@@ -55,16 +54,18 @@ function changeEntries(report: CampaignReport): Entry[] {
 /** One for each sort of cost that has grown, with its largest case. */
 function costEntries({cost}: CampaignReport): Entry[] {
   const all = cost === undefined ? [] : mainCosts(cost).filter(({isAccepted}) => !isAccepted);
-  return [...groupBy(all, ({name, baseline, build}) => `${name} ${build > baseline}`).values()].map((same): Entry => {
-    const one = same[0] as ReportedCost;
-    const {action, measure, baseline, build, places, isWarning} = one;
-    const where = [action, whereText(one)].filter(Boolean).join(', ');
-    const amounts = `now ${amountText(measure, build)}; before, ${amountText(measure, baseline)} (${changeText(one)})`;
-    const place = at(places.find(({changedLine}) => changedLine !== undefined)?.changedLine ?? places[0]?.line);
-    const others = same.slice(1).map((other) => other.action);
-    const first = `  ${isWarning ? 'WARNING  ' : ''}${capitalized(where)}: ${MEASURE_WORDS[measure]} ${amounts}${place}`;
-    return others.length === 0 ? [first] : [first, cut(`    and likewise ${someOf(others)}`)];
-  });
+  return [...Map.groupBy(all, ({name, baseline, build}) => `${name} ${build > baseline}`).values()].map(
+    (same): Entry => {
+      const one = same[0] as ReportedCost;
+      const {action, measure, baseline, build, places, isWarning} = one;
+      const where = [action, whereText(one)].filter(Boolean).join(', ');
+      const amounts = `now ${amountText(measure, build)}; before, ${amountText(measure, baseline)} (${changeText(one)})`;
+      const place = at(places.find(({changedLine}) => changedLine !== undefined)?.changedLine ?? places[0]?.line);
+      const others = same.slice(1).map((other) => other.action);
+      const first = `  ${isWarning ? 'WARNING  ' : ''}${capitalized(where)}: ${MEASURE_WORDS[measure]} ${amounts}${place}`;
+      return others.length === 0 ? [first] : [first, cut(`    and likewise ${someOf(others)}`)];
+    },
+  );
 }
 
 function causeEntry(cause: ReportedCause, report: CampaignReport): string[] {

@@ -1,7 +1,6 @@
 // reports/campaign/words.ts: the sentences about a campaign. Every output takes them from here, so all say the same.
 
 import {isCasePath, listedName} from '../../base/case-path.ts';
-import {groupBy} from '../../base/group-by.ts';
 import {rankOfSeverity} from '../../history/findings/severities.ts';
 import {nameOfBuild} from '../../history/overrides.ts';
 import {COST} from '../baseline/cost-summary.ts';
@@ -392,7 +391,7 @@ function skippedRow({skipped = []}: CampaignReport): TrustRow | undefined {
 
 /** One for each reason. */
 function untestedRows({untested = []}: CampaignReport): TrustRow[] {
-  return [...groupBy(untested, ({why}) => why)].map(([why, all]) => ({
+  return [...Map.groupBy(untested, ({why}) => why)].map(([why, all]) => ({
     label: `not tested: ${fewOf(all.map(({scenario}) => listedName(scenario)))}`,
     text: why,
     tone: 'bad',

@@ -7,16 +7,7 @@ import type {InputState, RecoveryAnswer, TriedRecovery} from './recovery-answer.
  * `dropped`: committed entries that change no data. `revived`: uncommitted entries that are kept.
  */
 export type PartKind =
-  | 'applied'
-  | 'wrong'
-  | 'committed'
-  | 'written'
-  | 'kept'
-  | 'altered'
-  | 'revived'
-  | 'dropped'
-  | 'lost'
-  | 'at-risk';
+  'applied' | 'wrong' | 'committed' | 'written' | 'kept' | 'altered' | 'revived' | 'dropped' | 'lost' | 'at-risk';
 
 /** The entries after `from`, and up to `to`. */
 interface BarPart {

@@ -1,5 +1,5 @@
 // The data of a page is small, safe inside HTML, and identical when read back.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {Random} from '../../base/random.ts';
 import {escapeJson, fillTemplate} from '../page-template.ts';
@@ -59,8 +59,8 @@ test('a template without a placeholder is an error', () => {
   );
 });
 
-test('escaped JSON reads back equal', () => {
-  fc.assert(
+test('escaped JSON reads back equal', async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       expect(JSON.parse(escapeJson(value))).toEqual(JSON.parse(JSON.stringify(value)));
     }),

@@ -3,7 +3,6 @@
 
 import {join} from 'node:path';
 import {isCasePath} from '../../base/case-path.ts';
-import {groupBy} from '../../base/group-by.ts';
 import {EXPLAIN_SECONDS_MIN} from '../../explain/save-explanation.ts';
 import {selectionOf} from '../../history/counted-findings.ts';
 import {isSeenThrough} from '../../history/findings/independent.ts';
@@ -117,7 +116,7 @@ export class CampaignCauses {
     // A continued campaign resumes the work that was ended; a merge cannot.
     if (options.local === undefined) this.endedBy = saved.find(({endedBy}) => endedBy)?.endedBy;
     const groups = saved.flatMap(({causes}) => causes).sort((a, b) => evidenceOf(b) - evidenceOf(a));
-    for (const [name, same] of groupBy(groups, (group) => group.name)) this.causes.set(name, fromShards(same));
+    for (const [name, same] of Map.groupBy(groups, (group) => group.name)) this.causes.set(name, fromShards(same));
     // Only an explanation finds the change of a later release, so a shard without one has named such runs by their finding.
     const renamed = groups.filter(({diagnosis}) => diagnosis?.cure?.kind === 'later-release').flatMap(findingNamesOf);
     const isFinal = ({name, diagnosis, explanation}: Group) =>

@@ -2,7 +2,6 @@
 // decides that (explain/cause/triggers.ts), and the report then has one entry for all of them.
 // Guarantee: a symptom keeps its name, its runs and its place in the state. So accepting or resolving one cause never
 // hides another, even if the experiment was wrong.
-import {groupBy} from '../../base/group-by.ts';
 import {hasTriggers, type Trigger, triggersOf} from '../../explain/cause/triggers.ts';
 import {checkNamed} from '../../history/findings/checks.ts';
 import {componentOf} from '../../history/findings/component.ts';
@@ -54,7 +53,7 @@ export class SameBugs {
   joinPlainOnes(groups: readonly Group[]): void {
     const alone = groups.filter(({symptomOf, counts}) => symptomOf === undefined && counts.length > 0);
     const isHead = ({name}: Group): boolean => groups.some(({symptomOf}) => symptomOf === name);
-    for (const [key, same] of groupBy(alone, plainKeyOf)) {
+    for (const [key, same] of Map.groupBy(alone, plainKeyOf)) {
       const [bug, ...others] = same.toSorted(
         (a, b) => Number(isHead(b)) - Number(isHead(a)) || (a.name < b.name ? -1 : 1),
       );

@@ -1,7 +1,6 @@
 // runs/comparison/change-tally.ts: what the change does to the runs that pass. The result does not depend on the
 // order in which they arrive.
 
-import {groupBy} from '../../base/group-by.ts';
 import {passesOtherwise} from '../../history/counted-findings.ts';
 import {signatureOf} from '../../history/findings/same-failure.ts';
 import {baselinePagePath} from '../../reports/baseline/baseline-page.ts';
@@ -100,7 +99,7 @@ export class ChangeTally {
     const isRepeated = ({kind}: BehaviourChange): boolean =>
       rpcOf(kind)?.isIndirect === true && direct.has(rpcOf(kind)?.rpc ?? '');
     const sorted = this.ofBatches.filter(({change}) => !isRepeated(change)).sort((a, b) => indexOf(a) - indexOf(b));
-    const byName = groupBy(sorted, ({change}) => nameOfChange(change.kind));
+    const byName = Map.groupBy(sorted, ({change}) => nameOfChange(change.kind));
     const kept = [...byName].map(([name, all]) => {
       const {line} = all[0] as (typeof all)[number];
       return {name, line, changes: all.filter((one) => one.line === line).map(({change}) => change)};

@@ -2,7 +2,6 @@
 // in which they arrive.
 import {writeFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {groupBy} from '../../base/group-by.ts';
 import {reasonOf} from '../../base/host/file-failure.ts';
 import {makeFolder} from '../../base/host/write-file.ts';
 import {COST, type CostSummary, type ReportedCost} from '../../reports/baseline/cost-summary.ts';
@@ -51,7 +50,7 @@ export class CostTally {
         const name = nameOfCost(one.measure);
         return {...one, name, isAccepted: accepted.hasCause(name)};
       });
-    const skipped = groupBy(
+    const skipped = Map.groupBy(
       parts.flatMap((part) => part.skipped),
       ({why}) => why,
     );

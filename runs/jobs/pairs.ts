@@ -2,7 +2,6 @@
 // in the second. Most defects that survive simple runs need such a pair, as in "received a snapshot, then became the
 // leader". Others need two features to meet: a setting, an option of a request, a state of the cluster or a recovery.
 // Both are read from the record, so counting them does not change a run.
-import {groupBy} from '../../base/group-by.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {OperatorStepKind} from '../../history/operator-step.ts';
 import type {RunRecord} from '../../history/run-record.ts';
@@ -89,7 +88,7 @@ type Found = (feature: string, fromUs: number, untilUs: number) => void;
 /** `received a snapshot, then became the leader`; sorted. */
 export function pairsOf(run: Seen): string[] {
   const moments = [...momentsOfTimeline(run.timeline), ...momentsOfClients(run), ...momentsOfLog(run)];
-  const byMember = groupBy(moments, ({member}) => member);
+  const byMember = Map.groupBy(moments, ({member}) => member);
   const pairs = new Set(Object.keys(run.statistics.marks).flatMap((mark) => MARKED_PAIRS[mark] ?? []));
   for (const member of run.members) {
     const own = byMember.get(member) ?? [];

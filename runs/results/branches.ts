@@ -1,6 +1,5 @@
 // runs/results/branches.ts: which branches of a binary the runs of a night have taken.
 
-import {groupBy} from '../../base/group-by.ts';
 import {InputError} from '../../base/input-error.ts';
 import type {Decision} from '../../cluster/engines/binary/branches/decision.ts';
 import {decisionsOfAll} from '../../cluster/engines/binary/branches/decisions.ts';
@@ -83,7 +82,7 @@ function decisionsIn(spec: CampaignSpec): readonly Decision[] {
 export function branchesOf(spec: CampaignSpec, reached: ReadonlySet<number>): BranchesOfPackage[] | undefined {
   const branches = reached.size === 0 ? [] : decisionsIn(spec).filter(({kind}) => kind === 'branch');
   if (branches.length === 0) return undefined;
-  const packages = [...groupBy(branches, ({place}) => place.package)].map(([name, own]) => ({
+  const packages = [...Map.groupBy(branches, ({place}) => place.package)].map(([name, own]) => ({
     name,
     count: own.length,
     notReached: own

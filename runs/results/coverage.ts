@@ -1,6 +1,5 @@
 // runs/results/coverage.ts: the functions of a binary that a campaign has executed, by package, and
 // the changed lines.
-import {groupBy} from '../../base/group-by.ts';
 import {InputError} from '../../base/input-error.ts';
 import {unknownApiOf} from '../../cluster/engines/binary/api-schema.ts';
 import {locateBuild} from '../../cluster/engines/binary/build-file.ts';
@@ -39,7 +38,7 @@ export function coverageOf(spec: CampaignSpec, tally: Pick<Tally, 'functions' | 
     count: all.length,
     neverRan: all.filter((name) => !hasRun(name)),
   });
-  const byPackage = groupBy(names.toSorted(), (name) => name.slice(0, name.indexOf('.')));
+  const byPackage = Map.groupBy(names.toSorted(), (name) => name.slice(0, name.indexOf('.')));
   const measured = new Set(measurable);
   const {changed = [], movedCount} = spec.baseline ?? {};
   const notMeasured = changed.filter((name) => !measured.has(name));

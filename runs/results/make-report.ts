@@ -1,7 +1,6 @@
 // runs/results/make-report.ts: the report of a campaign, a shard, a merge or the seeds of `run`.
 
 import {isCasePath} from '../../base/case-path.ts';
-import {groupBy} from '../../base/group-by.ts';
 import {engineOf, offers} from '../../history/engine.ts';
 import {buildsIn} from '../../history/overrides.ts';
 import {COST, type CostSummary} from '../../reports/baseline/cost-summary.ts';
@@ -190,7 +189,7 @@ function withAccepted(row: ReportedScenario, entries: readonly Entry[]): Reporte
 
 function undecidedRuns({failures}: Tally): ReportedRun[] {
   const undecided = failures.filter(({line}) => line.verdict !== 'violation');
-  return [...groupBy(undecided, ({scenario}) => scenario).values()]
+  return [...Map.groupBy(undecided, ({scenario}) => scenario).values()]
     .flatMap((runs) => runs.slice(0, UNDECIDED_SHOWN))
     .map(({scenario, seed, line}) => ({scenario, seed, message: line.message, command: line.reproduce}));
 }
@@ -228,7 +227,7 @@ function stillOpenWarnings(causes: ReturnType<typeof unchecked>): string[] {
     if (replay.neededCount !== undefined) return 'not seen, but too few seeds have passed for so rare a failure';
     return `its reproduction has no result${replay.why === undefined ? '' : `: ${replay.why}`}`;
   };
-  return Array.from(groupBy(causes, reasonOf), ([why, own]) => {
+  return Array.from(Map.groupBy(causes, reasonOf), ([why, own]) => {
     const names = own.map(({name, replay}) => {
       const progress =
         replay?.neededCount === undefined ? '' : ` (${replay.trials?.passedCount} of ${replay.neededCount})`;

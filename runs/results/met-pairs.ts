@@ -1,5 +1,4 @@
 // runs/results/met-pairs.ts: which pairs of a setting, an option, a state and a recovery have never met in a campaign.
-import {groupBy} from '../../base/group-by.ts';
 import type {FeatureKind, MetPairs} from '../../reports/campaign/campaign-report.ts';
 import {STATES} from '../jobs/cluster-states.ts';
 import {RECOVERIES} from '../jobs/pairs.ts';
@@ -32,7 +31,7 @@ export function metPairsOf({met, releases}: Pick<Tally, 'met' | 'releases'>, isM
       const listed = new Set(sorted.slice(0, at).map((row) => row.name));
       return {name, kind, others: missed.filter((other) => !listed.has(other))};
     });
-  const absent = groupBy(
+  const absent = Map.groupBy(
     all.filter(({name}) => !met.has(name)),
     ({kind}) => kind,
   );

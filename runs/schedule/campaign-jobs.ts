@@ -5,7 +5,6 @@
 import {join} from 'node:path';
 import {must} from '../../base/assert.ts';
 import {hashText} from '../../base/digest.ts';
-import {groupBy} from '../../base/group-by.ts';
 import {RECORD_FILE} from '../../base/run-files.ts';
 import {engineOf, offers, releasesWithBinary} from '../../history/engine.ts';
 import {choiceOf, planFileIn, planFileOverride} from '../../history/overrides.ts';
@@ -107,7 +106,7 @@ export class CampaignJobs {
     this.spec = spec;
     this.local = out === undefined ? local : {...local, sharedFolder: join(out, SHARED_FOLDER)};
     this.out = out;
-    this.stored = groupBy(own, ({scenario}) => scenario);
+    this.stored = Map.groupBy(own, ({scenario}) => scenario);
     this.reaching = [
       ...own.filter((one) => one.scenario === SEARCH && changedCount(one) > 0),
       ...shipped.filter(isOwn),

@@ -7,7 +7,7 @@ function night(limitSeconds, replayCount, rivalCount) {
   const promised = {causes: 0, comparisons: 0, replays: 0, explanations: 0, runs: 0};
   const left = {replays: replayCount, explanations: rivalCount};
   const order = [];
-  for (let secondsLeft = limitSeconds; secondsLeft > 0; ) {
+  for (let secondsLeft = limitSeconds; secondsLeft > 0;) {
     const turns = turnsOf({
       threadCount: 1,
       limitSeconds,

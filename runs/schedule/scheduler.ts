@@ -4,7 +4,6 @@
 // in events, so on one thread the whole order is fixed, unless the time is short (first-round.ts). With more threads, it depends on
 // which results have arrived.
 import {must} from '../../base/assert.ts';
-import {groupBy} from '../../base/group-by.ts';
 import {ALL_SCENARIOS} from '../../scenarios/catalog.ts';
 import {changedIn, usualWorkOf} from '../baseline/change/rare-functions.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
@@ -64,10 +63,10 @@ export class Scheduler {
     this.order = order;
     this.parts = new Parts(spec);
     this.sources = Array.from(
-      groupBy(spec.targets, (target) => sourceOf(target, spec)),
+      Map.groupBy(spec.targets, (target) => sourceOf(target, spec)),
       ([name, targets]): Source => {
         const keys = targets.map(({takesTurns: _, ...key}) => key);
-        const lanes = [...groupBy(keys, ({scenario}) => scenario)].map(([scenario, own]) => {
+        const lanes = [...Map.groupBy(keys, ({scenario}) => scenario)].map(([scenario, own]) => {
           const changed = changedIn('scenarios', scenario, spec.baseline?.changed ?? []);
           const guess =
             name === 'experiments' && !hasChange(spec) ? WORK_OF_PLANNING : usualWorkOf('scenarios', scenario);

@@ -2,7 +2,6 @@
 
 import {rmSync} from 'node:fs';
 import {join} from 'node:path';
-import {groupBy} from '../../base/group-by.ts';
 import {fingerprintOf} from '../../base/host/fingerprint.ts';
 import {withCauseSeen} from '../../explain/fix/rate.ts';
 import {CAUSES_FOLDER} from '../../explain/save-explanation.ts';
@@ -61,7 +60,7 @@ function findsOf(entries: readonly Entry[]): Record<string, number> {
     );
   return Object.fromEntries(
     Array.from(
-      groupBy(finders, ({like}) => like.scenario),
+      Map.groupBy(finders, ({like}) => like.scenario),
       ([name, {length}]) => [name, length],
     ),
   );

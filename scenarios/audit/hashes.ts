@@ -70,7 +70,7 @@ export class Hashes {
     const stream = yield* auditor.open('Watch/Watch');
     const create = watchCreateRequest.make({key: '\0', rangeEnd: '\0', startRevision: this.followedTo + 1});
     stream.send(watchRequest.make({create}));
-    for (let place = 0; this.followedTo < current; ) {
+    for (let place = 0; this.followedTo < current;) {
       const what = `an event of revision ${this.followedTo + 1}`;
       const response = yield* auditor.receive<WatchResponse>(stream, 'event-for-hash', what, SECOND_US);
       if (typeof response === 'string')

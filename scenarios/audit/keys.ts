@@ -278,7 +278,7 @@ export class KeyAudit implements Audit {
       return {kind: 'put', key: keyAt(place), value: `${100 + valueAt(place)}`};
     });
     const size = Math.min(10, auditor.cluster.settings.maxTxnOps);
-    for (const left = random.shuffle(puts); left.length > 0; ) {
+    for (const left = random.shuffle(puts); left.length > 0;) {
       yield* auditor.operate({kind: 'txn', compare: [], success: left.splice(0, size), failure: []});
     }
     for (const sortBy of [...TARGETS, 'value', 'value'] as const) {

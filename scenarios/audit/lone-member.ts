@@ -73,7 +73,7 @@ export function* withoutQuorum(
 /** The links and disks of a run can be slow, and its tokens short, so this looks often and for the whole patience. */
 function* keepsLeader(auditor: Auditor, member: string): Fiber<boolean> {
   const {patienceUs} = auditor.cluster.waits;
-  for (const late = after(auditor.env.clock, patienceUs); !late.ready(); ) {
+  for (const late = after(auditor.env.clock, patienceUs); !late.ready();) {
     yield* auditor.sleep(RETRY_US);
     const status = yield* auditor.attempt({...callTo('Maintenance/Status'), timeoutUs: patienceUs}, {member});
     if (status.kind === 'error') throw new Untestable(status.message);

@@ -140,7 +140,7 @@ function* expectTogether(auditor: Auditor, ids: readonly string[]): Fiber<void> 
 /** Each revocation can need a commit of the database, so the disks decide how long all of them take. */
 function* awaitRevocations(auditor: Auditor, ids: readonly string[]): Fiber<void> {
   const {settings} = auditor.cluster;
-  for (let left = ids.length; left > 0; ) {
+  for (let left = ids.length; left > 0;) {
     yield* auditor.sleep(2 * SECOND_US + settings.delayUsMax);
     const [before, listed] = [left, yield* listedLeases(auditor)];
     left = ids.filter((id) => listed.has(id)).length;

@@ -218,7 +218,7 @@ export class AuditedStream {
 
   /** The next response that is no event and no periodic notification. */
   private *answer(id: string, what: string): Fiber<WatchResponse> {
-    for (const sinceUs = this.auditor.nowUs; ; ) {
+    for (const sinceUs = this.auditor.nowUs; ;) {
       const response = yield* this.next(id, what, sinceUs);
       if (response.created || response.canceled || response.watchId === NO_WATCH) return response;
       this.take(response);

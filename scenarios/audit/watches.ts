@@ -87,7 +87,7 @@ export class WatchAudit implements Audit {
     if (progressIntervalUs > 10 * delayUsMax || progressIntervalUs < 2 * usualUsMax) return;
     const stream = yield* AuditedStream.open(auditor, this.written);
     yield* stream.create({...ALL, progressNotify: true});
-    for (const endUs = auditor.nowUs + BUSY_INTERVALS * progressIntervalUs; auditor.nowUs < endUs; ) {
+    for (const endUs = auditor.nowUs + BUSY_INTERVALS * progressIntervalUs; auditor.nowUs < endUs;) {
       yield* this.write([this.put()]);
       yield* stream.settle();
       yield* auditor.sleep(progressIntervalUs / 5);

@@ -43,7 +43,7 @@ async function runAgent(cluster: Cluster, machine: string, {running, conflicts}:
 /** Only the leader of the engines changes targets. */
 async function runEngine(cluster: Cluster, machine: string): Promise<void> {
   const keys = v2Keys(cluster, cluster.member(machine));
-  for (let index: number | undefined; ; ) {
+  for (let index: number | undefined; ;) {
     const condition = index === undefined ? {prevExist: false} : {prevIndex: index};
     index = (await attempt(cluster, keys.put(LEADER, machine, {ttl: LEADER_TTL_S, ...condition})))?.modifiedIndex;
     if (index !== undefined) await attempt(cluster, schedule(keys));

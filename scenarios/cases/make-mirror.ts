@@ -14,7 +14,7 @@ export async function makeMirror(
   prefix: string,
 ): Promise<void> {
   const {header} = await source.get(prefix);
-  for (let from = prefix; ; ) {
+  for (let from = prefix; ;) {
     const {kvs, more} = await source.get(from, {
       rangeEnd: endOf(prefix),
       limit: PAGE,

@@ -1,6 +1,6 @@
 // One client tests one part of the API on a healthy cluster, where each request has one right result. With --path, it does so after each upgrade.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {DEFAULTS} from '../../base/defaults.ts';
 import {InputError} from '../../base/input-error.ts';
 import type {AuditPart} from '../../cluster/setup/steps/audit-settings.ts';

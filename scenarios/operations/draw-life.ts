@@ -11,7 +11,7 @@ import {initialNames} from '../plan/plan-schema.ts';
 import type {DrawChoice, Scenario} from '../scenario.ts';
 import {scenario} from '../scenario.ts';
 import type {Named} from '../search/draw.ts';
-import {between, planArbitrary, trafficArbitrary, watcherCount} from '../search/draw.ts';
+import {between, drawOne, planArbitrary, trafficArbitrary, watcherCount} from '../search/draw.ts';
 import {singleFault} from '../search/steady-faults.ts';
 import {numberInTurn} from '../turns.ts';
 import {checkPast, histories, pastOf} from './histories.ts';
@@ -137,7 +137,7 @@ function pathOf({scenario, paths, direction, takesOneRelease = false}: LifeParts
   const before = releaseOfMinorBefore(release);
   if (direction !== undefined && before !== undefined)
     return direction === 'up' ? [before, release] : [release, before];
-  const [example = []] = fc.sample(paths, {seed: 1, numRuns: 1});
+  const example = drawOne(paths, 1);
   throw new InputError(
     `--release: ${scenario} needs several; name them with --path, as in --path ${example.join(',')}`,
   );

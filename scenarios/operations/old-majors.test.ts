@@ -1,13 +1,13 @@
 // The minor of 0.4 is 4, but it is older than 3.0: a release is never compared by its minor alone.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {checkPast, histories} from './histories.ts';
 import {jumpOf} from './skips.ts';
 import {survivesOlder} from './ways-back.ts';
 
-test.each(['0.4.9', '2.3.8', '3.3.27'])('%s has no learners', (release) => {
+test.each(['0.4.9', '2.3.8', '3.3.27'])('%s has no learners', async (release) => {
   expect(() => checkPast('promoted-learner', release)).toThrow('has no learners');
-  const generated = fc.sample(histories([release], 3), {numRuns: 200, seed: 1});
+  const generated = await fc.sample(histories([release], 3), {numRuns: 200, seed: 1});
   expect(generated).not.toContain('promoted-learner');
 });
 

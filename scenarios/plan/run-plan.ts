@@ -182,7 +182,7 @@ export function runUnchecked(plan: Plan, options: RunOptions & Pick<SimulatedOpt
 
 /** Runs the events of the simulation up to the times that the phases want. */
 function playSimulated<T>(phases: Phases<T>, {sim}: SimulatedCluster, mayContinue: () => boolean): T {
-  for (let next = phases.next(); ; ) {
+  for (let next = phases.next(); ;) {
     if (next.done === true) return next.value;
     let goesOn = true;
     sim.runUntil(next.value.untilUs, () => {

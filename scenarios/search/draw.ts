@@ -2,6 +2,7 @@
 // fast-check. Values are drawn around those of base/defaults.ts, so that short runs see snapshots, WAL cuts, and slow links and disks.
 
 import * as fc from 'fast-check';
+import {xorshift128plus} from 'pure-rand/generator/xorshift128plus';
 import {DEFAULTS} from '../../base/defaults.ts';
 import {hashText} from '../../base/digest.ts';
 import {InputError, OptionError} from '../../base/input-error.ts';
@@ -17,11 +18,19 @@ import type {DrawChoice, Scenario} from '../scenario.ts';
 /** The release of scenarios without a path of releases. */
 const NEWEST_DRAWN = newestOf();
 
+/** One in so many choices prefers small and extreme values, as in the first run of a property. */
+const BIAS = 2;
+
+/** The first value of fc.sample() for this seed, without its promise. */
+export function drawOne<T>(arbitrary: fc.Arbitrary<T>, seed: number): T {
+  const source = xorshift128plus(seed | 0);
+  source.jump();
+  return arbitrary.generate(new fc.Random(source), BIAS).value;
+}
+
 /** Returns the plan that an arbitrary draws for a seed. */
 export function drawPlan(arbitrary: fc.Arbitrary<Plan>, seed: number): Plan {
-  const [plan] = fc.sample(arbitrary, {seed: hashText(`plan:${seed}`), numRuns: 1});
-  if (plan === undefined) throw new Error('fast-check drew nothing');
-  return plan;
+  return drawOne(arbitrary, hashText(`plan:${seed}`));
 }
 
 /** Whole numbers from min to max, each equally likely. */

@@ -45,8 +45,11 @@ test('swarm and partition-leader draw a lost successor in some seeds', () => {
   }
 });
 
-test('a storm of elections has a new leader about every second', () => {
-  const [faults] = fc.sample(steadyFaults({situations: {'quick elections': 100}}, 13_000_000), {seed: 1, numRuns: 1});
+test('a storm of elections has a new leader about every second', async () => {
+  const [faults] = await fc.sample(steadyFaults({situations: {'quick elections': 100}}, 13_000_000), {
+    seed: 1,
+    numRuns: 1,
+  });
   const overrides = [
     {path: 'cluster.memberCount', value: 3},
     {path: 'cluster.tickMs', value: 50},

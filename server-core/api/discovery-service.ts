@@ -107,7 +107,7 @@ export class FrameDiscoveryService implements DiscoveryService {
           method: '/etcdserverpb.Watch/Watch',
           metadata: this.metadata,
         })) && (yield* this.send(connection, {kind: 'message', id, message: watchRequest.make({create})}));
-      for (let isOver = !isOpen; !isOver; ) {
+      for (let isOver = !isOpen; !isOver;) {
         const response = yield* this.nextResponse(connection, id);
         if (response === undefined) isOver = true;
         else if (response.canceled) return;

@@ -80,8 +80,7 @@ function named(caller: AuthInfo | undefined): RpcError | undefined {
 
 /** A read that needs no raft, or a transaction of such. The second half of doSerialize is staleRead(). */
 export type ReadBody =
-  | {readonly kind: 'range'; readonly request: RangeRequest}
-  | {readonly kind: 'txn'; readonly request: TxnRequest};
+  {readonly kind: 'range'; readonly request: RangeRequest} | {readonly kind: 'txn'; readonly request: TxnRequest};
 
 /** May the caller read this? Undefined when it may. */
 export function checkRead(

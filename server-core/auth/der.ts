@@ -26,7 +26,7 @@ export function readPem(file: Uint8Array): Uint8Array | undefined {
 /** The values that follow each other in the bytes; undefined if the bytes contain anything else. */
 export function readDer(bytes: Uint8Array): DerValue[] | undefined {
   const values: DerValue[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const tag = bytes[at] ?? 0;
     let length = bytes[at + 1];
     let start = at + 2;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {IntervalTree} from './interval-tree.ts';
 import {isPermitted, isValidPermissionRange, mergePermissions} from './permissions.ts';
@@ -16,8 +16,8 @@ const validRange = fc
 const isIn = (at: string, begin: string, end: string): boolean =>
   end === '' ? at === begin : at >= begin && (end === '\0' || at < end);
 
-test('valid ranges: a request is permitted when every key of it is granted', () => {
-  fc.assert(
+test('valid ranges: a request is permitted when every key of it is granted', async () => {
+  await fc.assert(
     fc.property(fc.array(validRange, {maxLength: 12}), validRange, (granted, [begin, end]) => {
       const permissions = mergePermissions([
         {name: 'r', keyPermission: granted.map(([at, rangeEnd]) => ({type: 'read', key: at, rangeEnd}))},

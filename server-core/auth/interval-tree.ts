@@ -43,7 +43,7 @@ export class IntervalTree {
   /** Adds [begin, end). Equal begins lie in the order they came. */
   insert(begin: ByteString, end: ByteString): void {
     let parent: TreeNode | undefined;
-    for (let at = this.root; at !== undefined; ) {
+    for (let at = this.root; at !== undefined;) {
       parent = at;
       at = compareAffine(begin, at.begin) < 0 ? at.left : at.right;
     }

@@ -1,5 +1,5 @@
 // Random histories against a plain model: users and roles as maps, permission decided key by key.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import type {RaftRequestBody} from '../etcdserverpb/raft-request.ts';
 import {deleteRangeRequest, putRequest, rangeRequest} from '../etcdserverpb/types.ts';
@@ -195,8 +195,8 @@ const history = fc.array(command, {maxLength: 20});
 const questions = fc.array(range, {minLength: 1, maxLength: 6});
 
 describe.each(['3.3.25', '3.4.23', '3.5.16', '3.6.0'])('%s', (release) => {
-  test('every decision is the model’s, also after a restart and after a snapshot', () => {
-    fc.assert(
+  test('every decision is the model’s, also after a restart and after a snapshot', async () => {
+    await fc.assert(
       fc.property(history, history, questions, (first, second, asked) => {
         const {server, model} = start(release);
         for (const step of first) {
@@ -225,8 +225,8 @@ describe.each(['3.3.25', '3.4.23', '3.5.16', '3.6.0'])('%s', (release) => {
     );
   });
 
-  test('two members that apply the same entries, with the same draws, end with equal stores', () => {
-    fc.assert(
+  test('two members that apply the same entries, with the same draws, end with equal stores', async () => {
+    await fc.assert(
       fc.property(history, (commands) => {
         const [one, other] = [start(release).server, start(release).server];
         for (const step of commands) expect(run(one, step)).toBe(run(other, step));

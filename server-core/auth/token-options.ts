@@ -23,8 +23,7 @@ export interface TokenConfig {
 
 /** The provider, or the error with which the member does not start. */
 export type TokenProviderOutcome =
-  | {readonly kind: 'ok'; readonly provider: TokenProvider}
-  | {readonly kind: 'refused'; readonly message: string};
+  {readonly kind: 'ok'; readonly provider: TokenProvider} | {readonly kind: 'refused'; readonly message: string};
 
 const refused = (message: string): TokenProviderOutcome => ({kind: 'refused', message});
 const INVALID_OPTIONS = 'auth: invalid auth options';

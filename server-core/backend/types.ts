@@ -7,16 +7,7 @@ import type {Visit} from './bolt/tree.ts';
 
 /** Buckets of the v3 schema (etcd 3.6: schema/bucket.go); others join with the parts that own them. */
 export type BucketName =
-  | 'key'
-  | 'meta'
-  | 'lease'
-  | 'alarm'
-  | 'cluster'
-  | 'members'
-  | 'members_removed'
-  | 'auth'
-  | 'authUsers'
-  | 'authRoles';
+  'key' | 'meta' | 'lease' | 'alarm' | 'cluster' | 'members' | 'members_removed' | 'auth' | 'authUsers' | 'authRoles';
 
 /** The open batch. All calls take no time; durability comes with the commit. */
 export interface BatchTx {

@@ -65,7 +65,7 @@ describe.each(['3.3.25', '3.4.23', '3.5.16', '3.6.0'])('%s', (release) => {
       start(members, name, release, function* (recipe, env) {
         const mine = yield* session(recipe, {ttl: 20});
         const mutex = new Mutex(mine, 'lock');
-        for (let i = 0; i < 4; ) {
+        for (let i = 0; i < 4;) {
           const failure = yield* mutex.lock(within(recipe, 60));
           if (failure !== undefined) {
             yield* sleepUs(env.clock, 200_000);

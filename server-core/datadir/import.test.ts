@@ -155,12 +155,12 @@ describe('refusals', () => {
     );
   });
 
-  test('a database without a checksum needs an option; a wrong checksum is reported', () => {
+  test('a database without a checksum needs an option; a wrong checksum is reported', async () => {
     const db = REAL.snapshot('3.5.16').slice(0, -32);
     expect(() => restoreSnapshot('a.db', db, optionsOf('3.5.16'))).toThrow('snapshot missing hash');
     const files = restoreSnapshot('a.db', db, {...optionsOf('3.5.16'), skipHashCheck: true});
     expect(files.size).toBe(3);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(db.length + 31), fc.integer({min: 1, max: 255}), (at, mask) => {
         const bytes = REAL.snapshot('3.5.16');
         bytes[at] = (bytes[at] ?? 0) ^ mask;

@@ -146,9 +146,9 @@ describe('a part of a data directory, named by itself', () => {
 });
 
 describe('damage', () => {
-  test('a snapshot file with any byte changed, or cut anywhere, is rejected', () => {
+  test('a snapshot file with any byte changed, or cut anywhere, is rejected', async () => {
     const whole = REAL.snapshot('3.5.16');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(whole.length - 1), fc.integer({min: 1, max: 255}), fc.boolean(), (at, mask, isCut) => {
         const bytes = isCut ? whole.slice(0, at) : whole.slice();
         if (!isCut) bytes[at] = (bytes[at] ?? 0) ^ mask;
@@ -165,11 +165,11 @@ describe('damage', () => {
     );
   });
 
-  test('whatever is done to a data directory, it is read to the end, and what is damaged is named', () => {
+  test('whatever is done to a data directory, it is read to the end, and what is damaged is named', async () => {
     const whole = REAL.dataDir('3.4.23');
     const clean = inspect(whole);
     const paths = [...whole.keys()];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(1), fc.nat(), fc.uint8Array({minLength: 1, maxLength: 40}), (which, where, noise) => {
         const path = paths[which] ?? '';
         const bytes = (whole.get(path) ?? new Uint8Array(0)).slice();

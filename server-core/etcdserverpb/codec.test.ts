@@ -1,5 +1,5 @@
 // The requests on the wire: bytes that real etcd wrote to its log, laws of the codecs, and damage.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import {fromBytes, hexOf} from '../../base/byte-string.ts';
 import type {LeaseId} from '../../base/ids.ts';
@@ -225,8 +225,8 @@ const requests: fc.Arbitrary<InternalRaftRequest> = fc.record({
 });
 
 describe('laws', () => {
-  test('a request comes back as it was, and takes the bytes it says', () => {
-    fc.assert(
+  test('a request comes back as it was, and takes the bytes it says', async () => {
+    await fc.assert(
       fc.property(requests, (request) => {
         const bytes = encodeInternalRaftRequest(request);
         expect(bytes.length).toBe(sizeInternalRaftRequest(request));
@@ -236,7 +236,7 @@ describe('laws', () => {
     );
   });
 
-  test('a pair comes back as it was; zero fields take no bytes', () => {
+  test('a pair comes back as it was; zero fields take no bytes', async () => {
     const kvs = fc.record({
       key: text,
       createRevision: count,
@@ -245,7 +245,7 @@ describe('laws', () => {
       value: text,
       lease: leases,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(kvs, (kv: KeyValue) => {
         const bytes = encodeKeyValue(kv);
         expect(bytes.length).toBe(sizeKeyValue(kv));

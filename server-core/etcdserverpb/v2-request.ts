@@ -166,8 +166,7 @@ function readNumberField(request: Draft, field: number, reader: WireReader): voi
 
 /** The request in a normal entry. */
 export type EntryRequest =
-  | {readonly kind: 'v3'; readonly request: InternalRaftRequest}
-  | {readonly kind: 'v2'; readonly request: V2Request};
+  {readonly kind: 'v3'; readonly request: InternalRaftRequest} | {readonly kind: 'v2'; readonly request: V2Request};
 
 const ID_TAG = wireTag(1, WIRE_VARINT);
 const V2_TAG = wireTag(2, WIRE_BYTES);

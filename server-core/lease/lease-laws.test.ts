@@ -2,7 +2,7 @@
 // Laws: a lease never ends before its TTL has passed since the start of the last successful renewal; with a stable
 // leader it ends soon after; keys and leases refer to each other; members with one log are equal; the stored state
 // equals the state in memory.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import type {ByteString} from '../../base/byte-string.ts';
 import {compareByteStrings} from '../../base/byte-string.ts';
@@ -178,10 +178,10 @@ const withPositiveId = (op: Op): Op => ('id' in op ? {...op, id: Math.abs(op.id)
 
 describe.each(['3.3.25', '3.4.23', '3.5.16', '3.6.14', '3.7.1'])('%s', (release) => {
   const isOld = release === '3.3.25';
-  test('the laws hold', () => {
+  test('the laws hold', async () => {
     let expiredCount = 0;
     let renewedCount = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(ops, fc.nat(1_000), (steps, seed) => {
         const cluster = new TestCluster({release, members: 3, seed});
         cluster.pass(SECOND);

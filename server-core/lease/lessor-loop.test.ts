@@ -1,6 +1,6 @@
 // The loop that sleeps over empty looks, against one that looks every 500 ms: the same reports at the same times.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import {IGNORE_ACTS} from '../../base/act.ts';
 import type {Fiber} from '../../base/env/fiber.ts';
@@ -139,9 +139,9 @@ const drainEverySecond: readonly Op[] = Array.from({length: 80}, (_, at) =>
 );
 
 describe.each(['3.3.25', '3.4.23', '3.5.16', '3.6.14'])('%s', (release) => {
-  test('sleeping is not seen', () => {
+  test('sleeping is not seen', async () => {
     let reportCount = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(ops, fc.boolean(), (steps, isLeader) => {
         const bench = new Bench(1, {delayUsMax: 0, starvedOneIn: 0});
         const sleeper = subject(bench, release, (lessor) => runLessor(bench, lessor));

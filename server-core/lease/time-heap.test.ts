@@ -1,6 +1,6 @@
 // The heap against a sorted list, and the spread of a new leader's leases.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {SECOND_US} from '../../base/time-units.ts';
 import {Lease} from './lease.ts';
@@ -9,11 +9,11 @@ import {spreadExpiries} from './promotion.ts';
 import {leaseId} from './testing/cluster.ts';
 import {ExpiryQueue, TimeHeap} from './time-heap.ts';
 
-test('the queue returns leases in the order of their last times, equal times by id', () => {
+test('the queue returns leases in the order of their last times, equal times by id', async () => {
   const steps = fc.array(fc.record({id: fc.integer({min: -4, max: 4}), atUs: fc.option(fc.nat(9), {nil: undefined})}), {
     maxLength: 60,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (list) => {
       const queue = new ExpiryQueue();
       const model = new Map<number, number>();

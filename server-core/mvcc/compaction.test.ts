@@ -1,5 +1,5 @@
 // Compaction in steps: what leaves the bucket and when, the marks, restarts in between, and hashes that agree between members.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import {concatBytes, fromBytes, toBytes} from '../../base/byte-string.ts';
 import {crc32c} from '../../base/crc32c.ts';
@@ -171,9 +171,9 @@ const changes: fc.Arbitrary<Change> = fc.oneof(
 );
 
 describe('hashes', () => {
-  test('agree between members that compacted at other times, in other steps, or not yet', () => {
+  test('agree between members that compacted at other times, in other steps, or not yet', async () => {
     let compared = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(changes, {minLength: 1, maxLength: 40, size: 'max'}),
         fc.array(fc.nat(100), {maxLength: 4}),

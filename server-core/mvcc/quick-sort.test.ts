@@ -1,6 +1,6 @@
 // The order itself was compared with real etcd 3.3.25 by `etcdsim compare`; here: that it sorts, and that it is not stable where
 // the real one is not.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {quickSort} from './quick-sort.ts';
 
@@ -15,13 +15,13 @@ const sorted = (values: readonly number[]): Item[] => {
   return items;
 };
 
-test('sorts any list, and loses or doubles nothing', () => {
+test('sorts any list, and loses or doubles nothing', async () => {
   const lists = fc.oneof(
     fc.array(fc.nat(5), {maxLength: 200}),
     fc.array(fc.nat(), {maxLength: 200}),
     fc.array(fc.constant(1), {minLength: 13, maxLength: 100}),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(lists, (values) => {
       const items = sorted(values);
       expect(items.map(({value}) => value)).toEqual([...values].sort((a, b) => a - b));

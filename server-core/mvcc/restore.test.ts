@@ -1,5 +1,5 @@
 // What restore makes of a bucket: the very index that wrote it, deletions whose puts are compacted included.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {putRequest, rangeRequest} from '../etcdserverpb/types.ts';
 import {mvccBehaviours} from './behaviours.ts';
@@ -24,9 +24,9 @@ const steps = fc.oneof(
   {weight: 1, arbitrary: fc.record({kind: fc.constant('compact'), key: fc.constantFrom('0', '1', '2', '3')})},
 );
 
-test('every generation comes back', () => {
+test('every generation comes back', async () => {
   let tombstoneFirst = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(steps, {maxLength: 40, size: 'max'}), (list) => {
       const batch = new TestBatch();
       batch.createBucket('key');

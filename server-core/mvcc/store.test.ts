@@ -1,5 +1,5 @@
 // The store against whole maps of every revision, through random operations, compactions in steps and restarts.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import {must} from '../../base/assert.ts';
 import {type LeaseId, toId64} from '../../base/ids.ts';
@@ -218,8 +218,8 @@ class Pair {
 }
 
 describe('against whole maps', () => {
-  test('every answer, every revision, and every restart', () => {
-    fc.assert(
+  test('every answer, every revision, and every restart', async () => {
+    await fc.assert(
       fc.property(fc.array(actions, {maxLength: 60, size: 'max'}), (list) => {
         const pair = new Pair();
         for (const action of list) {
@@ -240,8 +240,8 @@ describe('against whole maps', () => {
     );
   });
 
-  test('the reported changes transform each map into the next one', () => {
-    fc.assert(
+  test('the reported changes transform each map into the next one', async () => {
+    await fc.assert(
       fc.property(fc.array(actions, {maxLength: 40, size: 'max'}), (list) => {
         const pair = new Pair();
         for (const action of list) pair.take(action);

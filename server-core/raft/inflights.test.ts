@@ -1,9 +1,9 @@
 // The window of appends against a plain list.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {Inflights} from './inflights.ts';
 
-test('behaves as a list of (index, bytes) with two limits', () => {
+test('behaves as a list of (index, bytes) with two limits', async () => {
   const action = fc.oneof(
     fc.record({
       kind: fc.constant('add' as const),
@@ -14,7 +14,7 @@ test('behaves as a list of (index, bytes) with two limits', () => {
     fc.record({kind: fc.constant('reset' as const)}),
   );
   const limits = fc.record({countMax: fc.integer({min: 1, max: 9}), bytesMax: fc.integer({min: 0, max: 30})});
-  fc.assert(
+  await fc.assert(
     fc.property(limits, fc.array(action, {maxLength: 60}), ({countMax, bytesMax}, actions) => {
       const inflights = new Inflights(countMax, bytesMax);
       let list: {readonly index: number; readonly bytes: number}[] = [];

@@ -1,6 +1,6 @@
 // The log (storage and unstable part together) compared with a plain list of terms, under appends, truncations, storage
 // work that lags behind, commits, applies, compaction and snapshots; and the size limits for entries to apply.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import {entrySize} from '../raftpb/codec.ts';
 import type {Entry} from '../raftpb/types.ts';
@@ -51,8 +51,8 @@ function compare(log: RaftLog, model: Model): void {
 }
 
 describe('log', () => {
-  test('reads as one list whatever is stored already', () => {
-    fc.assert(
+  test('reads as one list whatever is stored already', async () => {
+    await fc.assert(
       fc.property(fc.array(action, {maxLength: 50}), (actions) => {
         const storage = new MemoryStorage();
         const log = new RaftLog(storage, SILENT_LOGGER, NO_LIMIT);
@@ -117,8 +117,8 @@ describe('log', () => {
     );
   });
 
-  test('a slice has at least one entry and no more bytes than allowed', () => {
-    fc.assert(
+  test('a slice has at least one entry and no more bytes than allowed', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.integer({min: 0, max: 30}), {minLength: 1, maxLength: 10}),
         fc.nat({max: 10}),

@@ -245,7 +245,7 @@ export class RaftLog {
 
   /** Is there a membership change among the entries committed and not applied? Read in pages. */
   hasUnappliedConfChange(): boolean {
-    for (let lo = this.applied + 1; lo <= this.committed; ) {
+    for (let lo = this.applied + 1; lo <= this.committed;) {
       const page = this.slice(lo, this.committed + 1, this.applyingSizeMax);
       if (typeof page === 'string' || page.length === 0) {
         const what = typeof page === 'string' ? page : `got 0 entries in [${lo}, ${this.committed + 1})`;

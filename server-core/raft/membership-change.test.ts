@@ -1,5 +1,5 @@
 // Random sequences of changes: whatever is accepted is a configuration in which old and new majorities overlap.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import type {MemberId} from '../../base/ids.ts';
 import {toMemberId} from '../../base/ids.ts';
@@ -66,8 +66,8 @@ function decisionsOverlap(before: ConfState, after: ConfState): boolean {
 }
 
 describe('sequences of changes', () => {
-  test('keep the rules of configurations, and consecutive ones share a majority', () => {
-    fc.assert(
+  test('keep the rules of configurations, and consecutive ones share a majority', async () => {
+    await fc.assert(
       fc.property(fc.array(step, {maxLength: 20}), (steps) => {
         let base = EMPTY;
         for (const next of steps) {
@@ -86,8 +86,8 @@ describe('sequences of changes', () => {
     );
   });
 
-  test('a stored configuration is rebuilt as it was', () => {
-    fc.assert(
+  test('a stored configuration is rebuilt as it was', async () => {
+    await fc.assert(
       fc.property(fc.array(step, {maxLength: 12}), (steps) => {
         let base = EMPTY;
         for (const next of steps) {

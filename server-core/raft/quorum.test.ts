@@ -1,5 +1,5 @@
 // Quorums against their definition, for every small configuration that fast-check comes up with.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import type {MemberId} from '../../base/ids.ts';
 import {toMemberId} from '../../base/ids.ts';
@@ -29,8 +29,8 @@ function possibleOutcomes(ids: readonly MemberId[], cast: ReadonlyMap<MemberId, 
 }
 
 describe('committed index', () => {
-  test('of a majority is the highest that more than half have', () => {
-    fc.assert(
+  test('of a majority is the highest that more than half have', async () => {
+    await fc.assert(
       fc.property(voters, indexes, (ids, known) => {
         expect(majorityCommitted(ids, acked(known))).toBe(committedByCounting(ids, acked(known)));
       }),
@@ -38,8 +38,8 @@ describe('committed index', () => {
     );
   });
 
-  test('of two majorities is the lower one, whichever comes first', () => {
-    fc.assert(
+  test('of two majorities is the lower one, whichever comes first', async () => {
+    await fc.assert(
       fc.property(voters, voters, indexes, (incoming, outgoing, known) => {
         const both = jointCommitted(incoming, outgoing, acked(known));
         const lower = Math.min(
@@ -53,8 +53,8 @@ describe('committed index', () => {
     );
   });
 
-  test('never falls when a voter reports more', () => {
-    fc.assert(
+  test('never falls when a voter reports more', async () => {
+    await fc.assert(
       fc.property(voters, voters, indexes, member, (incoming, outgoing, known, id) => {
         const more = new Map(known).set(id, (known.get(id) ?? 0) + 5);
         const before = jointCommitted(incoming, outgoing, acked(known));
@@ -66,8 +66,8 @@ describe('committed index', () => {
 });
 
 describe('votes', () => {
-  test('are won or lost when no vote still out can change that, and pending otherwise', () => {
-    fc.assert(
+  test('are won or lost when no vote still out can change that, and pending otherwise', async () => {
+    await fc.assert(
       fc.property(voters, votes, (ids, cast) => {
         const outcomes = possibleOutcomes(ids, cast);
         const expected =
@@ -78,8 +78,8 @@ describe('votes', () => {
     );
   });
 
-  test('of two majorities: lost if either is, won if both are', () => {
-    fc.assert(
+  test('of two majorities: lost if either is, won if both are', async () => {
+    await fc.assert(
       fc.property(voters, voters, votes, (incoming, outgoing, cast) => {
         const results = [majorityVote(incoming, cast), majorityVote(outgoing, cast)];
         const expected = results.includes('lost') ? 'lost' : results.includes('pending') ? 'pending' : 'won';
@@ -89,8 +89,8 @@ describe('votes', () => {
     );
   });
 
-  test('two elections of one configuration are never both won by different sides', () => {
-    fc.assert(
+  test('two elections of one configuration are never both won by different sides', async () => {
+    await fc.assert(
       fc.property(voters, voters, votes, (incoming, outgoing, cast) => {
         fc.pre(incoming.length > 0);
         const against = new Map([...cast].map(([id, vote]) => [id, !vote] as const));

@@ -1,6 +1,6 @@
 // The bytes below were written by raftpb v3.6.0's own Marshal from the same values; decoding and the sizes are compared
 // with them.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import {hexOf} from '../../base/byte-string.ts';
 import {toId64, toMemberId} from '../../base/ids.ts';
@@ -191,7 +191,7 @@ describe('messages', () => {
     expect(() => decodeMessage(fromHex(hex))).toThrow(WireError);
   });
 
-  test('any message survives encoding, and its size is known before', () => {
+  test('any message survives encoding, and its size is known before', async () => {
     const number = fc.maxSafeNat();
     const member = fc.bigInt({min: 0n, max: 2n ** 64n - 1n}).map((value) => id(value.toString(16)));
     const maybeBytes = fc.option(fc.uint8Array({maxLength: 200}), {nil: undefined});
@@ -210,7 +210,7 @@ describe('messages', () => {
       rejectHint: number,
       context: maybeBytes,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(message, fc.array(message, {maxLength: 2}), (outer, inner) => {
         const value = makeMessage({...outer, responses: inner.map((fields) => makeMessage(fields))});
         const encoded = encodeMessage(value);

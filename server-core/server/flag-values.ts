@@ -64,8 +64,7 @@ const UNITS: ReadonlyMap<string, number> = new Map([
 ]);
 
 export type ParsedDuration =
-  | {readonly kind: 'ok'; readonly ns: number}
-  | {readonly kind: 'refused'; readonly message: string};
+  {readonly kind: 'ok'; readonly ns: number} | {readonly kind: 'refused'; readonly message: string};
 
 /** time.ParseDuration of Go 1.15 and newer: `1h30m`, `2.5s`, `0`; the message is Go's. */
 export function parseDuration(text: string): ParsedDuration {

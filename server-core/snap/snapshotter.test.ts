@@ -110,8 +110,8 @@ test('a received database has its name only when it is whole, and old ones are d
   expect(world.machine('m').disk.peek(`${DIRECTORY}/0000000000000009.snap.db`)?.length).toBe(10_000);
 });
 
-test('damage anywhere in the newest file leads to the one before it, never to another content', () => {
-  fc.assert(
+test('damage anywhere in the newest file leads to the one before it, never to another content', async () => {
+  await fc.assert(
     fc.property(fc.nat(), fc.integer({min: 1, max: 255}), fc.boolean(), (where, mask, isCut) => {
       const world = makeWorld();
       const {disk} = world.machine('m');

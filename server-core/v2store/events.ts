@@ -8,14 +8,7 @@ import type {ShownNode} from './node.ts';
 import type {V2StoreOptions} from './options.ts';
 
 export type V2Action =
-  | 'get'
-  | 'create'
-  | 'set'
-  | 'update'
-  | 'delete'
-  | 'compareAndSwap'
-  | 'compareAndDelete'
-  | 'expire';
+  'get' | 'create' | 'set' | 'update' | 'delete' | 'compareAndSwap' | 'compareAndDelete' | 'expire';
 
 /** What one call did. etcd: Event. */
 export interface V2Event {

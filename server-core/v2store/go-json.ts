@@ -14,7 +14,7 @@ export function goJsonString(bytes: ByteString): string {
   if (!NOT_PLAIN.test(bytes)) return `"${bytes}"`;
   if (!NOT_PRINTABLE.test(bytes)) return JSON.stringify(bytes);
   let text = '"';
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const byte = bytes.charCodeAt(at);
     if (byte < 0x80) {
       text += escapedAscii(byte);

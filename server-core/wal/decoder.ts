@@ -205,7 +205,7 @@ export class WalDecoder {
   private isTorn(data: Uint8Array): boolean {
     if (this.segment !== this.segments.length - 1) return false;
     let fileOffset = this.offset + FRAME_HEAD_SIZE;
-    for (let at = 0; at < data.length; ) {
+    for (let at = 0; at < data.length;) {
       const size = Math.min(SECTOR_SIZE - (fileOffset % SECTOR_SIZE), data.length - at);
       if (isZero(data.subarray(at, at + size))) return true;
       at += size;

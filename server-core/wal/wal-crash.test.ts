@@ -169,8 +169,8 @@ describe('power cuts', () => {
     for (const text of got) expect(written.has(text)).toBe(true);
   };
 
-  test('whatever was synced is there, whenever the power fails, over many segments', () => {
-    fc.assert(
+  test('whatever was synced is there, whenever the power fails, over many segments', async () => {
+    await fc.assert(
       fc.property(
         fc.nat(1_000),
         fc.array(save, {minLength: 1, maxLength: 25}),
@@ -206,8 +206,8 @@ describe('damage', () => {
     return {world, progress};
   };
 
-  test('a flipped bit anywhere is reported with file and offset, or changes nothing', () => {
-    fc.assert(
+  test('a flipped bit anywhere is reported with file and offset, or changes nothing', async () => {
+    await fc.assert(
       fc.property(fc.nat(1_000), fc.nat(), fc.nat(), (seed, which, where) => {
         const {world, progress} = written(seed);
         const {disk} = world.machine('m');

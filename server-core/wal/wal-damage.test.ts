@@ -124,9 +124,9 @@ describe.each(RELEASES)('a WAL of %s', (release) => {
     expect(content.entries.length).toBeGreaterThan(80);
   });
 
-  test('damage anywhere is reported with position and reason, or the content is unchanged up to a record', () => {
+  test('damage anywhere is reported with position and reason, or the content is unchanged up to a record', async () => {
     const seen = {refused: 0, read: 0};
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(), fc.nat(), damages, (which, where, damage) => {
         seen[check(release, which, where, damage)]++;
       }),

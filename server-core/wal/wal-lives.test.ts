@@ -73,9 +73,9 @@ function* live(env: Env, sizes: readonly number[], segmentBytes: number, told: T
   }
 }
 
-test('entries stored in any run exist in every later one', () => {
+test('entries stored in any run exist in every later one', async () => {
   const seen = {lives: 0, stored: 0};
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(1_000), fc.constantFrom(1_024, 4_096), lives, (seed, segmentBytes, all) => {
       const world = testWorld(seed);
       const machine = world.machine('m');

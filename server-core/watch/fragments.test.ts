@@ -1,5 +1,5 @@
 // A cut response is the whole one in pieces, none too large.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import type {ClusterId, LeaseId, MemberId} from '../../base/ids.ts';
 import {toId64} from '../../base/ids.ts';
@@ -41,16 +41,16 @@ const responses = fc
   })
   .map((fields) => watchResponse.make(fields));
 
-test('the size is that of the encoded message', () => {
-  fc.assert(
+test('the size is that of the encoded message', async () => {
+  await fc.assert(
     fc.property(responses, (response) => {
       expect(sizeWatchResponse(response)).toBe(watchResponse.encode(response).length);
     }),
   );
 });
 
-test('pieces are as long as they may be, the last one ends it, and together they are the whole', () => {
-  fc.assert(
+test('pieces are as long as they may be, the last one ends it, and together they are the whole', async () => {
+  await fc.assert(
     fc.property(responses, fc.integer({min: 1, max: 2000}), (given, limit) => {
       const response = {...given, fragment: false};
       const pieces = fragmentsOf(response, limit);

@@ -1,6 +1,6 @@
 // What a watch promises, against a plain list of all that was ever changed: random writes, compactions, snapshots, watches,
 // slow readers and progress requests on streams so small that every group is visited all the time.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {afterAll, expect, test} from 'vitest';
 import {must} from '../../base/assert.ts';
 import {deleteRangeRequest, putRequest} from '../etcdserverpb/types.ts';
@@ -286,7 +286,7 @@ function checkProgress(
   reached.progress += answerCount;
 }
 
-function promises(release: string, behaviours: Partial<WatchBehaviours>): fc.IPropertyWithHooks<[Command[], number]> {
+function promises(release: string, behaviours: Partial<WatchBehaviours>): fc.Property<[Command[], number]> {
   return fc.property(fc.array(commands, {maxLength: 120, size: 'max'}), fc.nat(), (plan, seed) => {
     const run = new Run(release, seed, behaviours);
     for (const command of plan) run.do(command);
@@ -306,8 +306,8 @@ function promises(release: string, behaviours: Partial<WatchBehaviours>): fc.IPr
   });
 }
 
-test.each(['3.4.45', '3.5.30', '3.6.2', '3.7.1'])('%s: every event once, in order, whole', (release) => {
-  fc.assert(promises(release, {}), {numRuns: 120});
+test.each(['3.4.45', '3.5.30', '3.6.2', '3.7.1'])('%s: every event once, in order, whole', async (release) => {
+  await fc.assert(promises(release, {}), {numRuns: 120});
 });
 
 // Each known defect breaks a promise, and so would one of ours.
@@ -317,15 +317,15 @@ test.each([
   ['17529', {forgetsCompactedNotice: true}],
   ['20221-progress', {progressBeforeStart: true}],
   ['20221-events', {restoreForgetsFuture: true}],
-] as [string, Partial<WatchBehaviours>][])('%s is found', (_issue, behaviours) => {
-  const {failed} = fc.check(promises('3.7.1', behaviours), {numRuns: 3000, seed: 3, endOnFailure: true});
-  expect(failed).toBe(true);
+] as [string, Partial<WatchBehaviours>][])('%s is found', async (_issue, behaviours) => {
+  const checked = fc.assert(promises('3.7.1', behaviours), {numRuns: 3000, seed: 3, endOnFailure: true});
+  await expect(checked).rejects.toThrow('Property failed after');
 });
 
-test('one seed, one course', () => {
+test('one seed, one course', async () => {
+  const plan = (await fc.sample(fc.array(commands, {minLength: 100, maxLength: 100}), {seed: 11, numRuns: 3})).flat();
   const course = () => {
     const run = new Run('3.7.1', 5);
-    const plan = fc.sample(fc.array(commands, {minLength: 100, maxLength: 100}), {seed: 11, numRuns: 3}).flat();
     for (const command of plan) run.do(command);
     run.finish();
     return [run.lab.world.digest(), ...run.clients.flatMap((client) => client.responses.map(describe))];

@@ -1,5 +1,5 @@
 // Watchers are found by key, whatever ranges come and go.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {Channel} from '../../base/env/sync.ts';
 import {IntervalTree} from './interval-tree.ts';
@@ -18,8 +18,8 @@ const ranges = fc
   .record({begin: fc.constantFrom(...KEYS), end: fc.constantFrom('\0', ...KEYS.slice(1), 'e', '\xff\xff')})
   .filter(({begin, end}) => end === '\0' || begin < end);
 
-test('an interval tree answers as a list does, and stays in balance', () => {
-  fc.assert(
+test('an interval tree answers as a list does, and stays in balance', async () => {
+  await fc.assert(
     fc.property(fc.array(ranges, {maxLength: 60}), (plan) => {
       const tree = new IntervalTree<string>();
       const plain = new Map<string, {readonly begin: string; readonly end: string}>();

@@ -270,7 +270,7 @@ class SupervisedProcess implements Supervision {
   private *run(thread: Thread): Fiber<void> {
     const {clock, env, prepared, spec} = this;
     const {traps} = this.machine;
-    for (let result = NATIVE; result !== ENDED; ) {
+    for (let result = NATIVE; result !== ENDED;) {
       // A fault can pause the process within one of its own calls, and that holds only fibers that wait.
       if (this.process.isPaused) yield* sleepUs(env.clock, 1);
       spec.beforeRun?.();

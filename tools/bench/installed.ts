@@ -36,7 +36,7 @@ export interface InstalledOptions {
 
 export function installedBenches({node, against, isQuick}: InstalledOptions): Figure[] {
   const cwd = mkdtempSync(join(tmpdir(), 'etcdsim-'));
-  // Node 20 parses these certificates at every start.
+  // Reading these certificates is no cost of etcdsim.
   const {NODE_EXTRA_CA_CERTS: _, ...env} = process.env;
   const secondsOf = (folder: string, line: string): number => {
     const before = endedChildrenSeconds();

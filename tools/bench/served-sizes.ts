@@ -82,9 +82,10 @@ async function measured(load: Load, folder: string): Promise<Figure[]> {
   const words = ['serve', '--release', '3.6', '--port', '0', '--json', '--out', folder];
   const child = spawn(process.execPath, [join(ROOT, 'bin/etcdsim.js'), ...words], {stdio: ['pipe', 'pipe', 'ignore']});
   const lines = createInterface({input: child.stdout})[Symbol.asyncIterator]();
+  const nextReport = async () => JSON.parse(must((await lines.next()).value, 'serve prints a line'));
   const exit = once(child, 'exit');
   try {
-    await send(JSON.parse((await lines.next()).value).endpoints, load);
+    await send((await nextReport()).endpoints, load);
     const serving = must(usageOf(child), 'the cluster is served');
     // The peak begins again at the present size. See proc_pid_clear_refs(5).
     writeFileSync(`/proc/${child.pid}/clear_refs`, '5');
@@ -94,7 +95,7 @@ async function measured(load: Load, folder: string): Promise<Figure[]> {
     }, LOOK_EVERY_MS);
     child.stdin.end('quit\n');
     await exit.finally(() => clearInterval(look));
-    const {verdict, operationCount} = JSON.parse((await lines.next()).value);
+    const {verdict, operationCount} = await nextReport();
     if (verdict !== 'ok' || operationCount < load.count) throw new Error(`${verdict}, ${operationCount} operations`);
     const name = `${load.count.toLocaleString('en')} ${load.name}`;
     return [

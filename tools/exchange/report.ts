@@ -1,5 +1,4 @@
 // tools/exchange/report.ts: exchanges as rows of tables: their results, and how much data was compared.
-import {groupBy} from '../../base/group-by.ts';
 import type {ExchangeResult} from './exchange.ts';
 
 const SHOWN_SIZE_MAX = 300;
@@ -23,7 +22,7 @@ const rowKey = ({release, direction}: ExchangeResult): string => `${release}  ${
 
 /** One row for each release and direction, in the order of the results. */
 export function outcomeRows(results: readonly ExchangeResult[]): string[][] {
-  return [...groupBy(results, rowKey)].map(([key, group]) => {
+  return [...Map.groupBy(results, rowKey)].map(([key, group]) => {
     const different = group.filter(({difference}) => difference !== undefined);
     const [first] = different;
     const shown = first === undefined ? '-' : `seed ${first.seed}: ${first.difference?.field}`;
@@ -33,7 +32,7 @@ export function outcomeRows(results: readonly ExchangeResult[]): string[][] {
 
 /** Sums over the seeds: successful writes, calls that the crash interrupted, and what was served afterwards. */
 export function amountRows(results: readonly ExchangeResult[]): string[][] {
-  return [...groupBy(results, rowKey)].map(([key, group]) => {
+  return [...Map.groupBy(results, rowKey)].map(([key, group]) => {
     const sum = (count: (result: ExchangeResult) => number): string =>
       `${group.reduce((total, result) => total + count(result), 0)}`;
     return [

@@ -106,7 +106,7 @@ async function readAll(cluster: ComparedCluster): Promise<Plain[]> {
 
 /** The body of the response. A request is repeated after an error of the server, such as a missing leader. Throws ClusterStopped. */
 async function send(cluster: ComparedCluster, member: number, method: string, target: string): Promise<string> {
-  for (const endMs = cluster.nowMs() + RESPONSE_MS_MAX; cluster.nowMs() < endMs; ) {
+  for (const endMs = cluster.nowMs() + RESPONSE_MS_MAX; cluster.nowMs() < endMs;) {
     const sent = cluster.openHttp(member, {method, target, headers: {}, body: ''});
     do await cluster.sleep(LOOK_MS);
     while (sent?.ended.ready() === false && cluster.nowMs() < endMs);

@@ -141,7 +141,7 @@ function drawReleases(random: Random, releases: readonly string[]): {before: str
   // Most clusters in use run 3.5.
   const now = random.pick(isDown ? withJob : [...starts, ...starts.filter((one) => minorIn(one) === 5)]);
   const before = [now];
-  for (let oldest = now; before.length < 3 && percent(random, minorIn(oldest) === 6 ? 75 : 40); ) {
+  for (let oldest = now; before.length < 3 && percent(random, minorIn(oldest) === 6 ? 75 : 40);) {
     const patches = of(minorIn(oldest)).filter((one) => byAge(one, oldest) < 0);
     const older = [...patches, ...of(minorIn(oldest) - 1).slice(minorIn(oldest) === 6 ? -1 : 0)];
     // The past itself must succeed, and 3.7 cannot read the log of 3.5.

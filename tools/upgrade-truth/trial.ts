@@ -34,8 +34,7 @@ export interface Measured {
 
 /** `the past fails`: real servers did not get as far as the question. */
 export type Result =
-  | Measured
-  | {readonly judgement: 'the past fails' | 'the tool fails'; readonly past: RealPast; readonly why: string};
+  Measured | {readonly judgement: 'the past fails' | 'the tool fails'; readonly past: RealPast; readonly why: string};
 
 export interface TrialOptions {
   readonly binaries: Binaries;

@@ -12,7 +12,7 @@ export function dapClient(port: number) {
   const socket = connect(port, '127.0.0.1');
   const messages: Message[] = [];
   let [input, count] = [Buffer.alloc(0), 0];
-  socket.on('data', (chunk) => {
+  socket.on('data', (chunk: Buffer) => {
     input = Buffer.concat([input, chunk]);
     for (;;) {
       const [header = '', length] = /^Content-Length: (\d+)\r\n\r\n/.exec(input.toString('latin1')) ?? [];

@@ -1,6 +1,5 @@
 // cluster/clients/requests/unsent-requests.ts: requests of a plan that were never sent. Like a fault that did nothing, they are no
 // finding, but the run has tested less than its plan says. The timeline has notes for them, and the terminal prints those.
-import {groupBy} from '../../../base/group-by.ts';
 import {NEMESIS, noteOf, notesAbout} from '../../../history/notes.ts';
 import type {TimelineEvent} from '../../../history/timeline.ts';
 import type {ClusterPort} from '../../port.ts';
@@ -38,7 +37,7 @@ export function noteUnsent(
 
 /** A line for each reason. */
 export function unsentRequests(timeline: readonly TimelineEvent[]): string[] {
-  const byReason = groupBy(notesAbout(timeline, 'unsent-requests'), ({about}) => about.reason);
+  const byReason = Map.groupBy(notesAbout(timeline, 'unsent-requests'), ({about}) => about.reason);
   return [...byReason].map(([reason, notes]) => {
     const count = notes.reduce((sum, {about}) => sum + about.count, 0);
     return noteOf(0, NEMESIS, {kind: 'unsent-requests', count, reason}).text;

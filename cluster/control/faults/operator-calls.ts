@@ -83,7 +83,7 @@ export function awaitExpiry(
   const left = leases.toSorted((a, b) => a.ttlUs - b.ttlUs || a.endUs - b.endUs).slice(-ASKED_LEASES_MAX);
   spawn(scene, function* (env) {
     yield* sleepUs(env.clock, Math.max(0, waitUs));
-    for (let lease = left.pop(); lease !== undefined && !scene.action.isOver; ) {
+    for (let lease = left.pop(); lease !== undefined && !scene.action.isOver;) {
       const answer = yield* ask(env, scene, TIME_TO_LIVE, leaseTimeToLiveRequest.make({id: lease.id as LeaseId}));
       const isGone = answer.kind === 'ok' && (answer.response as LeaseTimeToLiveResponse).grantedTtl === 0;
       if (!isGone) yield* sleepUs(env.clock, EXPIRY_US);

@@ -5,7 +5,6 @@
 import {must} from '../../../base/assert.ts';
 import type {ByteString} from '../../../base/byte-string.ts';
 import type {FileData} from '../../../base/env/file-image.ts';
-import {groupBy} from '../../../base/group-by.ts';
 import {canChange, rpcNameOf, serviceOf} from '../../../base/rpcs.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
 import {type Finding, finding} from '../../../history/findings/finding.ts';
@@ -47,7 +46,7 @@ interface SeenDatabase {
 }
 
 const firstOfEach = (all: readonly Finding[], keyOf: (one: Finding) => string): Finding[] =>
-  [...groupBy(all, keyOf).values()].flatMap((same) => same.slice(0, 1));
+  [...Map.groupBy(all, keyOf).values()].flatMap((same) => same.slice(0, 1));
 
 /** Up to 3.4, only the keys are stored together with the consistent index. */
 const hasExactIndex = (release: string): boolean => switchesOf(VERSION_CHANGES, release).storesIndexBeforeCommits;
@@ -159,7 +158,7 @@ export class Specification {
     const firstIndex = initial === undefined ? 0 : initial.index;
     if (processes.length === 0) return [];
     if (firstIndex === undefined || !log.hasAllAfter(firstIndex)) return undefined;
-    const groups = groupBy(processes, ({settings}) => JSON.stringify(settings));
+    const groups = Map.groupBy(processes, ({settings}) => JSON.stringify(settings));
     const results = [...groups.values()].map((group) => {
       const {settings} = must(group[0], 'a group has a process');
       return withModel({...settings, release: build ?? settings.release}, initial?.file, (state) => ({
@@ -189,7 +188,7 @@ export class Specification {
       ...watches.flatMap(([member, watch]) => creationOf(watch).map((call) => [member, call] as const)),
     ]);
     const own = this.databases.filter(({process}) => group.includes(process));
-    const databases = groupBy(own, ({stored}) => stored.consistentIndex);
+    const databases = Map.groupBy(own, ({stored}) => stored.consistentIndex);
     const firstRevision = state.applier.store.currentRevision;
     const lastIndex = Math.max(firstIndex, this.log.commit);
     const found: Finding[] = [];

@@ -127,7 +127,7 @@ export class Experimenter {
     const {env, requester} = hands;
     if ((yield* aside(hands, awaitVoters(hands))).length > 0) return false;
     // A member has no name in the list before it has published itself.
-    for (const deadline = after(env.clock, REQUEST_US); !(requester.known.hasMembers || deadline.ready()); )
+    for (const deadline = after(env.clock, REQUEST_US); !(requester.known.hasMembers || deadline.ready());)
       if ((yield* aside(hands, requester.ask({op: 'call', rpc: 'Cluster/MemberList'}, 'm1'))) === undefined)
         return false;
     const moves = new Moves(hands, 'm1', new Results(0, [], true));

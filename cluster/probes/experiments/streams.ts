@@ -63,7 +63,7 @@ export class Streams {
   }
 
   private *read(stream: ClientStream, one: OpenStream): Fiber<void> {
-    for (let isOpen = true; isOpen; ) {
+    for (let isOpen = true; isOpen;) {
       const event = yield* until(stream.receive);
       isOpen = event.kind === 'message';
       one.events.push(event);
@@ -76,7 +76,7 @@ export class Streams {
 
   /** Waits until no event has arrived for so long. */
   *settle(us: number): Fiber<void> {
-    for (let count = -1; count !== this.eventCount && this.open.size > 0; ) {
+    for (let count = -1; count !== this.eventCount && this.open.size > 0;) {
       count = this.eventCount;
       yield* until(after(this.env.clock, us));
     }

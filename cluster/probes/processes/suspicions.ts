@@ -2,7 +2,6 @@
 // says what is usual, so this is generous: only the repetition of the actions decides.
 import type {Fiber} from '../../../base/env/fiber.ts';
 import type {Opened} from '../../../base/go-process.ts';
-import {groupBy} from '../../../base/group-by.ts';
 import {isOfEtcd} from '../../../checkers/processes/go-stacks.ts';
 import {boundOf, holderOf} from '../../../checkers/processes/holders.ts';
 import type {Action, ActionLog, Period} from './action-log.ts';
@@ -14,7 +13,7 @@ function goroutineBirths(process: Examined, site: ProcessSite, log: ActionLog): 
   const {inspection} = process;
   const all = (inspection.goroutines() ?? []).filter(isOfEtcd).toSorted((a, b) => b.id - a.id);
   const scale = scaleOf(process, site);
-  return [...groupBy(all, ({createdBy}) => `${createdBy.name}:${createdBy.line}`).values()].flatMap((kind) => {
+  return [...Map.groupBy(all, ({createdBy}) => `${createdBy.name}:${createdBy.line}`).values()].flatMap((kind) => {
     const newest = kind.find((one) => log.birthOf(inspection, one) !== undefined);
     if (newest === undefined) return [];
     const bound = boundOf(holderOf('goroutines', [...newest.stack(), newest.createdBy]), scale);

@@ -135,8 +135,7 @@ export function* leadsV2(env: Env, member: string): Fiber<boolean> {
 
 /** The result of a change, like that of a call of the v3 API. */
 export type V2Outcome =
-  | {readonly kind: 'ok'}
-  | {readonly kind: 'error'; readonly code: string; readonly message: string};
+  {readonly kind: 'ok'} | {readonly kind: 'error'; readonly code: string; readonly message: string};
 
 /** Adds a member with that URL, removes the one with that id, or gives it another URL. */
 export function* changeV2Members(

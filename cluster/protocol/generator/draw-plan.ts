@@ -54,6 +54,7 @@ const changed = (plain: DrawnOp, op: Op): DrawnOp => ({
 interface Source {
   clone(): Source;
   next(): number;
+  jump(): void;
   getState(): readonly number[];
 }
 
@@ -68,6 +69,10 @@ function makeSource(seed: number): Source {
       mixed ^= mixed >>> 15;
       mixed = Math.imul(mixed, 0x735a2d97);
       return (mixed ^ (mixed >>> 15)) | 0;
+    },
+    jump() {
+      // The state is a counter, so this skips 65,536 numbers.
+      state = (state + Math.imul(0x9e3779b9, 0x1_0000)) | 0;
     },
     getState: () => [state],
   };

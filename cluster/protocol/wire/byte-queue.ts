@@ -56,7 +56,7 @@ export class ByteQueue {
       return taken;
     }
     const joined = pooledBytes(size);
-    for (let at = 0; at < size; ) {
+    for (let at = 0; at < size;) {
       const part = this.take(Math.min(size - at, this.front.length));
       joined.set(part, at);
       at += part.length;

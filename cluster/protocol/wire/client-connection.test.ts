@@ -54,7 +54,7 @@ const GRPC: readonly Turn[] = [
   ['fromServer', message(3, RPCS[WATCH].response, {canceled: true})],
 ];
 
-test('gRPC gives calls with their metadata, responses, errors and cancellations', () => {
+test('gRPC gives calls with their metadata, responses, errors and cancellations', async () => {
   const whole = read(GRPC);
   expect(whole).toMatchObject([
     {kind: 'open', id: 3, method: WATCH, metadata: {requiresLeader: true}},
@@ -66,7 +66,7 @@ test('gRPC gives calls with their metadata, responses, errors and cancellations'
     {kind: 'cancel', id: 3},
   ]);
   const property = fc.property(fc.integer({min: 1, max: 40}), (size) => void expect(read(GRPC, size)).toEqual(whole));
-  fc.assert(property, {seed: 1, numRuns: 20});
+  await fc.assert(property, {seed: 1, numRuns: 20});
 });
 
 test('HTTP gives one request after the other, and a response in parts', () => {

@@ -32,7 +32,7 @@ function readFrames(chunks: readonly Uint8Array[]): [number, number, string][] {
   return frames;
 }
 
-test('frames arrive without padding and priority, and headers with their continuations', () => {
+test('frames arrive without padding and priority, and headers with their continuations', async () => {
   const sent = fc.record({
     type: fc.constantFrom<number>(FRAME.data, FRAME.headers),
     stream: fc.integer({min: 1, max: 2 ** 31 - 1}),
@@ -56,7 +56,7 @@ test('frames arrive without padding and priority, and headers with their continu
     const expected = all.map(({type, stream, parts}) => [type, stream, parts.join('')]);
     expect(readFrames(cut(encodeFrames(frames), sizes))).toEqual(expected);
   });
-  fc.assert(property, SEEDED);
+  await fc.assert(property, SEEDED);
 });
 
 test.each<[string, [number, number, string][]]>([
@@ -74,12 +74,12 @@ test.each<[string, [number, number, string][]]>([
   expect(() => readFrames([bytes])).toThrow(ProtocolError);
 });
 
-test('headers of any length are decoded as they were encoded', () => {
+test('headers of any length are decoded as they were encoded', async () => {
   const property = fc.property(fc.array(fc.tuple(byteString, byteString)), (headers) => {
     const block = toBytes(headers.map(([name, value]) => encodeHeader(name, value)).join(''));
     expect(new HeaderDecoder().decode(block)).toEqual(new Map(headers));
   });
-  fc.assert(property, SEEDED);
+  await fc.assert(property, SEEDED);
 });
 
 test('every byte is decoded from its Huffman code', () => {
@@ -100,7 +100,7 @@ test('the table of headers lasts from block to block, and drops its oldest entry
   expect(() => decode('\xbf')).toThrow(ProtocolError);
 });
 
-test('any bytes are headers or a protocol error', () => {
+test('any bytes are headers or a protocol error', async () => {
   const property = fc.property(fc.uint8Array(), (block) => {
     try {
       new HeaderDecoder().decode(block);
@@ -108,10 +108,10 @@ test('any bytes are headers or a protocol error', () => {
       expect(error).toBeInstanceOf(ProtocolError);
     }
   });
-  fc.assert(property, {...SEEDED, numRuns: 2000});
+  await fc.assert(property, {...SEEDED, numRuns: 2000});
 });
 
-test('the body of a response is the same with a length, in chunks, and up to the end of the connection', () => {
+test('the body of a response is the same with a length, in chunks, and up to the end of the connection', async () => {
   const framing = fc.constantFrom('length', 'chunks', 'close');
   const property = fc.property(
     fc.string({unit: fc.constantFrom('a', '\r', '\n', 'é', '\ufeff', '😀')}),
@@ -134,7 +134,7 @@ test('the body of a response is the same with a length, in chunks, and up to the
       expect([reader.isComplete, reader.head?.status, reader.head?.headers.get('allow')]).toEqual([true, 201, 'A, B']);
     },
   );
-  fc.assert(property, SEEDED);
+  await fc.assert(property, SEEDED);
 });
 
 test('a response to HEAD has no body, and any other that ends early is an error', () => {

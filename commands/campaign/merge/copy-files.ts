@@ -3,7 +3,6 @@
 
 import {existsSync} from 'node:fs';
 import {join, posix} from 'node:path';
-import {groupBy} from '../../../base/group-by.ts';
 import {BASELINE_PAGES_FOLDER, baselinePagePath} from '../../../reports/baseline/baseline-page.ts';
 import {betterFirst} from '../../../runs/causes/explanations.ts';
 import type {Found, Group, KeptRun, Replay} from '../../../runs/causes/found.ts';
@@ -19,7 +18,7 @@ export function bestExplained(
     (found?.causes ?? []).filter(({explanation}) => explanation && existsSync(join(folder, explanation.folder))),
   );
   return new Set(
-    [...groupBy(explained, ({name}) => name).values()].flatMap((all) => all.sort(betterFirst).slice(0, 1)),
+    [...Map.groupBy(explained, ({name}) => name).values()].flatMap((all) => all.sort(betterFirst).slice(0, 1)),
   );
 }
 

@@ -4,7 +4,6 @@
 
 import {appendFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {groupBy} from '../../../base/group-by.ts';
 import {InputError, UnusableFile} from '../../../base/input-error.ts';
 import {RECORD_FILE} from '../../../base/run-files.ts';
 import {counted, listed} from '../../../reports/format.ts';
@@ -32,7 +31,7 @@ export interface Merged extends Reservations {
 
 /** The first copy of each shard. */
 const firstCopies = (shards: readonly Shard[]): Shard[] =>
-  [...groupBy(shards, indexOf).values()].flatMap((all) => all.slice(0, 1));
+  [...Map.groupBy(shards, indexOf).values()].flatMap((all) => all.slice(0, 1));
 
 /** The numbers of the shards that have not run to their end. */
 const interruptedIn = ({shards}: Shards): number[] =>
@@ -98,7 +97,7 @@ export async function mergeShards(given: Shards, options: Omit<ResultsOptions, '
     batch.push(`${JSON.stringify(line)}\n`);
     if (batch.length === BATCH) flush();
   };
-  for (const ofOneShard of groupBy(copies, indexOf).values()) doubts.push(...(await readShard(ofOneShard, add)));
+  for (const ofOneShard of Map.groupBy(copies, indexOf).values()) doubts.push(...(await readShard(ofOneShard, add)));
   flush();
   doubts.push(...acceptedByOtherRules(results.causes.found, options));
   return {results, doubts, interruption: interruptionOf(given), warnings: uncountedIn(given)};

@@ -1,7 +1,6 @@
 // commands/campaign/merge/shards.ts: which of the given folders are the shards of one campaign, and which shards are
 // missing, repeated or foreign.
 import {realpathSync} from 'node:fs';
-import {groupBy} from '../../../base/group-by.ts';
 import {isFolder} from '../../../base/host/files.ts';
 import {fingerprintOf} from '../../../base/host/fingerprint.ts';
 import {InputError, UnusableFile} from '../../../base/input-error.ts';
@@ -71,7 +70,7 @@ export function findShards(folders: readonly string[], out: string): Shards {
   const keyOf = ({file: {spec}}: Shard) => `${campaignKey(spec)} ${spec.shard.count}`;
   const read = all.filter((one) => typeof one !== 'string');
   const sizeOf = (some: readonly Shard[]) => new Set(some.map(indexOf)).size;
-  const [shards = [], ...foreign] = [...groupBy(read, keyOf).values()].sort((a, b) => sizeOf(b) - sizeOf(a));
+  const [shards = [], ...foreign] = [...Map.groupBy(read, keyOf).values()].sort((a, b) => sizeOf(b) - sizeOf(a));
   const [[first], [rival] = []] = [shards, ...foreign];
   if (first === undefined)
     throw new InputError(`${leftOut[0] ?? `${out} is the result of a merge`}; name the --out folder of each shard`);
@@ -82,7 +81,7 @@ export function findShards(folders: readonly string[], out: string): Shards {
     );
   for (const {folder, file} of foreign.flat())
     leftOut.push(`${folder} is of another campaign: it differs in ${differences(spec, file.spec)}`);
-  const copies = groupBy(shards, indexOf);
+  const copies = Map.groupBy(shards, indexOf);
   const numbers = Array.from({length: spec.shard.count}, (_, at) => at + 1);
   const isLate = ({file}: Shard) => Number(!isFinished(file));
   return {

@@ -301,19 +301,12 @@ async function failing<T>(act: () => Promise<T>): Promise<T> {
   }
 }
 
-/** pg-boss is an optional dependency, because it needs a newer Node than the rest. Throws InputError. */
-export async function loadBoss(node: string = process.versions.node): Promise<typeof import('pg-boss')> {
-  const [major = 0, minor = 0] = node.split('.').map(Number);
-  if (major < 22 || (major === 22 && minor < 12))
-    throw new InputError(
-      `--queue needs Node 22.12 or newer, and this is ${node}. Install etcdsim with a newer Node, or use --shard`,
-    );
+/** pg-boss is an optional dependency, because only a queue needs it. Throws InputError. */
+async function loadBoss(): Promise<typeof import('pg-boss')> {
   try {
     return await import('pg-boss');
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ERR_MODULE_NOT_FOUND') throw error;
-    throw new InputError(
-      '--queue needs the optional package pg-boss. Install etcdsim again with this Node, and without --omit=optional',
-    );
+    throw new InputError('--queue needs the optional package pg-boss. Install etcdsim again without --omit=optional');
   }
 }

@@ -124,7 +124,7 @@ export class PostgresQueue implements Queue {
 
   async *results(cursor: number): AsyncGenerator<{readonly line: ResultLine; readonly cursor: number}> {
     const page = `select line, position from ${SCHEMA}.results where campaign = $1 and position > $2 order by position limit ${PAGE_LENGTH}`;
-    for (let [after, length] = [cursor, PAGE_LENGTH]; length === PAGE_LENGTH; ) {
+    for (let [after, length] = [cursor, PAGE_LENGTH]; length === PAGE_LENGTH;) {
       const rows = await this.database.rows<{line: ResultLine; position: string}>(page, [this.key, after]);
       for (const {line, position} of rows) {
         after = Number(position);

@@ -12,7 +12,7 @@ import type {Block, Queue, RunResult} from '../../../runs/queue.ts';
 import type {CampaignSpec} from '../../../runs/spec.ts';
 import {FolderQueue} from './folder-queue.ts';
 import {parseAddress} from './postgres-address.ts';
-import {Database, loadBoss} from './postgres-database.ts';
+import {Database} from './postgres-database.ts';
 import {PostgresPlanner} from './postgres-planner.ts';
 import {PostgresQueue} from './postgres-queue.ts';
 import {emptyResult, emptySpec} from './testing/empty-runs.ts';
@@ -398,8 +398,4 @@ describe.skipIf(programs === undefined)('the database', () => {
     }
     reserved.release();
   });
-});
-
-test.each(['20.19.0', '22.11.0'])('Node %s gets one line', async (node) => {
-  await expect(loadBoss(node)).rejects.toThrow(`--queue needs Node 22.12 or newer, and this is ${node}.`);
 });

@@ -124,7 +124,7 @@ async function openGroups(search: Search): Promise<void> {
 /** Tries smaller versions of each operation, the last first, because it shows the difference. */
 async function simplify(search: Search): Promise<void> {
   for (let at = search.best.length - 1; at >= 0; at--) {
-    for (let progress = true; progress && !search.stopped; ) {
+    for (let progress = true; progress && !search.stopped;) {
       progress = false;
       for (const smaller of smallerThan(search.best[at])) {
         progress = await search.attempt(search.best.map((drawn, index) => (index === at ? smaller : drawn)));

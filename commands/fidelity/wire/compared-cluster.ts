@@ -122,7 +122,7 @@ export async function startCompared(port: ClusterPort, options: ComparedOptions)
   };
   /** Lets time pass until the condition holds. */
   const reached = async (holds: () => boolean, problem: string): Promise<void> => {
-    for (const deadlineUs = port.nowUs() + START_US_MAX; !holds(); ) {
+    for (const deadlineUs = port.nowUs() + START_US_MAX; !holds();) {
       await port.passTime(LOOK_AGAIN_US);
       check();
       if (port.nowUs() > deadlineUs) throw new ClusterStopped(name, problem);

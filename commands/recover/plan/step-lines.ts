@@ -2,7 +2,6 @@
 // Guarantee: no command deletes or overwrites a file of the user, and no member that serves is stopped without consent, unless
 // the others are a quorum.
 import {must, unreachable} from '../../../base/assert.ts';
-import {groupBy} from '../../../base/group-by.ts';
 import {DATABASE} from '../../../deployment/examination/inputs/inputs.ts';
 import {isForced, type Machine} from '../../../deployment/examination/stored/members.ts';
 import {sha256Of} from '../../../deployment/files/snapshot-file.ts';
@@ -58,7 +57,7 @@ const cleaningFunctions = ({freesSpace, disarms}: Cleaning): string[] => [
 
 /** Machines with the same work share a block. */
 function stepOn(title: string, machines: readonly Machine[], workOf: (machine: Machine) => Work): PrintedStep {
-  const groups = groupBy(machines, (machine) => JSON.stringify(workOf(machine)));
+  const groups = Map.groupBy(machines, (machine) => JSON.stringify(workOf(machine)));
   return {title, blocks: [...groups.values()].map((same) => ({machines: same, ...workOf(same[0] as Machine)}))};
 }
 

@@ -88,7 +88,7 @@ export class MemberPorts {
     const taken = new Set(places.values());
     let place = places.get(member);
     if (place !== undefined) return place;
-    for (place = Number(/^m([1-9]\d?)$/.exec(member)?.[1] ?? 1) - 1; taken.has(place); ) place++;
+    for (place = Number(/^m([1-9]\d?)$/.exec(member)?.[1] ?? 1) - 1; taken.has(place);) place++;
     places.set(member, place);
     return place;
   }

@@ -97,7 +97,7 @@ export class PacedTime extends Turns {
   private wake(): void {
     if (this.isQueued) return;
     this.isQueued = true;
-    // The world belongs to no program. Node 20 makes all promises slower after the first runAs().
+    // The world belongs to no program.
     if (currentProgram() === undefined) setImmediate(this.run);
     else runAs(undefined, () => setImmediate(this.run));
   }

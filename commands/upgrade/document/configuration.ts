@@ -1,5 +1,4 @@
 // commands/upgrade/document/configuration.ts: what an answer says about the user's configuration: settings that a release rejects, ignores, or begins to read.
-import {groupBy} from '../../../base/group-by.ts';
 import {printable} from '../../../base/printable.ts';
 import type {ChangedConfig, SettingChange} from '../../../deployment/config/changed-config.ts';
 import type {ConfigSetting, MemberConfig} from '../../../deployment/config/member-config.ts';
@@ -43,7 +42,7 @@ function fixOf({by, renamedTo, setting: {written}}: SettingChange): string {
 export function configProblemsOf({
   configProblems = [],
 }: UpgradeAnswer): (Pick<Problem, 'condition' | 'what' | 'workaround'> & {readonly name: string})[] {
-  const groups = groupBy(configProblems, ({release, setting}) => `${release} ${setting.written}`);
+  const groups = Map.groupBy(configProblems, ({release, setting}) => `${release} ${setting.written}`);
   return [...groups.values()].flatMap(([first]) => {
     if (first === undefined) return [];
     const fix = printable(fixOf(first));
@@ -59,7 +58,7 @@ export function configProblemsOf({
 
 /** For the verdict. Members that share a file have the same ones. */
 export const unreadItems = ({unreadSettings = []}: UpgradeAnswer): string[] =>
-  [...groupBy(unreadSettings, ({what}) => what).values()].flatMap(([first]) => {
+  [...Map.groupBy(unreadSettings, ({what}) => what).values()].flatMap(([first]) => {
     if (first === undefined) return [];
     const {key, what, solution} = first;
     const text =
@@ -116,7 +115,7 @@ function changeItems(changes: readonly ChangedConfig[], configs: readonly Member
     ...awakened.map((setting) => ({setting, text: `${from} ignores it, and with ${to} it takes effect.`})),
   ]);
   return [
-    ...[...groupBy(all, ({setting, text}) => `${setting.written} ${text}`).values()].map((same) => {
+    ...[...Map.groupBy(all, ({setting, text}) => `${setting.written} ${text}`).values()].map((same) => {
       const places = new Set(same.map(({setting}) => placeIn(setting, configs)));
       return `${same[0]?.setting.written} (${[...places].join(', ')}): ${same[0]?.text}`;
     }),

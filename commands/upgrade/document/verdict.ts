@@ -1,6 +1,5 @@
 // commands/upgrade/document/verdict.ts: the first lines of an answer. They must be enough to decide.
 
-import {groupBy} from '../../../base/group-by.ts';
 import {printable} from '../../../base/printable.ts';
 import {type ClusterState, stateText} from '../../../deployment/examination/states/state.ts';
 import {beginsWith, capitalized, stagesFrom} from '../../../deployment/steps/route.ts';
@@ -177,7 +176,7 @@ function passingRoute({problems, recommended, upgrade}: UpgradeAnswer): string[]
 
 /** Each advice once, with all of its conditions. `headline`: the reason that stands there. */
 const alsoItems = (reasons: readonly Reason[], headline?: Reason): string[] =>
-  [...groupBy(reasons, ({text}) => text)].flatMap(([text, same]) => {
+  [...Map.groupBy(reasons, ({text}) => text)].flatMap(([text, same]) => {
     const conditions = [...new Set(same.flatMap(({condition}) => condition ?? []))].join(', or if ');
     if (text === headline?.text)
       return conditions === '' ? [] : `The advice of the first line also applies if ${conditions}.`;

@@ -1,5 +1,4 @@
 // commands/upgrade/fleet/fleet-report.ts: the answers for many clusters as one table and one file of JUnit.
-import {groupBy} from '../../../base/group-by.ts';
 import {printable} from '../../../base/printable.ts';
 import {counted, listed} from '../../../reports/format.ts';
 import {type JunitProblem, xmlOf} from '../../../reports/junit-xml.ts';
@@ -37,7 +36,7 @@ export const resultOfFleet = (rows: readonly FleetRow[]): FleetResult =>
   (['failed', 'undecided'] as const).find((worst) => rows.some(({result}) => result === worst)) ?? 'passed';
 
 export function countsText(rows: readonly FleetRow[]): string {
-  const byResult = groupBy(rows, ({result}): string => result);
+  const byResult = Map.groupBy(rows, ({result}): string => result);
   const texts = Object.entries(RESULTS).flatMap(([result, {words}]) => {
     const count = byResult.get(result)?.length;
     return count === undefined
@@ -66,7 +65,7 @@ const detailsOf = (row: FleetRow): string[] => [
 /** Clusters of one kind have the same details, which stand once. */
 function detailLines(rows: readonly FleetRow[]): string[] {
   const withDetails = rows.filter((row) => detailsOf(row).length > 0);
-  return [...groupBy(withDetails, (row) => detailsOf(row).join('\n'))].flatMap(([details, same]) => [
+  return [...Map.groupBy(withDetails, (row) => detailsOf(row).join('\n'))].flatMap(([details, same]) => [
     '',
     ...wrapped(printable(`${listed(same.map(({name}) => name))}:`)),
     ...details.split('\n').flatMap((text) => wrapped(text, '  - ')),

@@ -1,7 +1,6 @@
 // commands/upgrade/tls/examine-tls.ts: reads the public certificates that the configurations name or the endpoints have
 // shown, and adds to an answer what is wrong with them. No private key is read.
 import type {X509Certificate} from 'node:crypto';
-import {groupBy} from '../../../base/group-by.ts';
 import {hostOf} from '../../../cluster/engines/real/endpoint.ts';
 import type {MemberConfig} from '../../../deployment/config/member-config.ts';
 import type {RestartProblem} from '../../../deployment/config/restart-problems.ts';
@@ -101,7 +100,7 @@ export function withTls(answer: UpgradeAnswer, shown: readonly ShownCertificate[
         `The model expects ${since} to reject a certificate that ${what}. Your binaries accept it, and they decide.`,
     ),
   ]);
-  const problems = [...groupBy(faults, ({what}) => what).values()].flatMap((same): RestartProblem[] => {
+  const problems = [...Map.groupBy(faults, ({what}) => what).values()].flatMap((same): RestartProblem[] => {
     const {what, since} = same[0] ?? {};
     const names = listed([...new Set(same.map(({use}) => use.name))]);
     const rejected = `${since === undefined ? 'new connections' : `the Go of ${since}`} reject${since === undefined ? '' : 's'} it`;

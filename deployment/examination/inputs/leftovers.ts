@@ -70,7 +70,7 @@ function judgeRepaired(file: TreeFile, name: string, {files}: Directory): Skippe
 function wasSyncedAfter(segment: Uint8Array, tear: number): boolean {
   const awaited = [ENTRY_RECORD, STATE_RECORD, ENTRY_RECORD];
   // Damage can hide where a record begins, but all frames are aligned.
-  for (let at = tear; at + FRAME_HEAD_SIZE <= segment.length && awaited.length > 0; ) {
+  for (let at = tear; at + FRAME_HEAD_SIZE <= segment.length && awaited.length > 0;) {
     const record = recordAt(segment, at);
     if (record !== undefined && record.type === awaited[0]) awaited.shift();
     at += FRAME_HEAD_SIZE + (record?.sizeBytes ?? 0);

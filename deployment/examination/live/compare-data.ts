@@ -1,5 +1,4 @@
 // deployment/examination/live/compare-data.ts: whether running members have the same data, while clients go on writing.
-import {groupBy} from '../../../base/group-by.ts';
 import {grouped, listed} from '../../../reports/format.ts';
 import {type ClusterState, divergedState, stateOf} from '../states/state.ts';
 import {appliedIn, type Look, lastStatus, type MemberLook, NAMED} from './look.ts';
@@ -7,7 +6,7 @@ import {appliedIn, type Look, lastStatus, type MemberLook, NAMED} from './look.t
 const titleOf = (members: Look): string => listed(members.map(({name}) => name));
 
 const sidesBy = (members: Look, keyOf: (member: MemberLook) => unknown): string[] =>
-  [...groupBy(members, keyOf).values()].map(titleOf);
+  [...Map.groupBy(members, keyOf).values()].map(titleOf);
 
 /**
  * The fields of one status are not read at one moment. But a revision comes from entries that the next status shows as committed,
@@ -31,7 +30,7 @@ function byHashes(look: Look): ClusterState | undefined {
   const hashed = look.filter(({hash}) => hash !== undefined);
   const scopeOf = (one: MemberLook): string =>
     [lastStatus(one)?.version, one.hash?.revision, one.hash?.compactRevision].join();
-  for (const comparable of groupBy(hashed, scopeOf).values()) {
+  for (const comparable of Map.groupBy(hashed, scopeOf).values()) {
     const sides = sidesBy(comparable, ({hash}) => hash?.hash);
     const revision = grouped(comparable[0]?.hash?.revision ?? 0);
     if (sides.length > 1)

@@ -1,6 +1,5 @@
 // deployment/examination/logs/collected.ts: takes the lines of a log out of the JSON in which a collector has exported them.
 // Loki, Elasticsearch and the clouds each have their own fields, so the lines are recognized by what they say.
-import {groupBy} from '../../../base/group-by.ts';
 import {levelOf, secondsBetween, timeOf} from './entry.ts';
 
 /** A larger export is searched as it is, because it would have to be parsed whole. */
@@ -32,7 +31,7 @@ function linesIn(text: string): string[] | undefined {
     return undefined;
   }
   const countOf = (records: readonly string[][]): number => records.flat().filter(hasLevel).length;
-  const [best] = [...groupBy(fields, ([name]) => name).values()]
+  const [best] = [...Map.groupBy(fields, ([name]) => name).values()]
     // Loki has the time of a line beside it, in the same array.
     .map((same) => same.flatMap(([, one]) => (/^\d+$/.test(one) ? [] : [one.trimEnd().split('\n')])))
     .map((records) => ({records, count: countOf(records)}))

@@ -52,7 +52,7 @@ export class SqueezedLines {
     const bytes = Buffer.allocUnsafe(original.length);
     const [to, from] = [viewOf(bytes), viewOf(original)];
     let length = 0;
-    for (let start = 0; start < original.length; ) {
+    for (let start = 0; start < original.length;) {
       const end = original.indexOf(NEWLINE, start) + 1 || original.length;
       length = squeezeInto(to, length, from, start, end);
       this.starts.push(length);

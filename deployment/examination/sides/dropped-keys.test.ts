@@ -1,5 +1,5 @@
 // What counts as evidence that one side has had a write of another.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {NO_LEASE} from '../../../server-core/etcdserverpb/types.ts';
 import {droppedKeys} from './dropped-keys.ts';
@@ -110,7 +110,7 @@ test.each([
   expect([dropped('a', 'b'), dropped('b', 'a')].map(Object.fromEntries)).toEqual([byKeepingA, byKeepingB]);
 });
 
-test('the last write of a side to a key is counted, unless the kept side has it or a later one', () => {
+test('the last write of a side to a key is counted, unless the kept side has it or a later one', async () => {
   const actions = (...whos) =>
     fc.array(
       fc
@@ -135,5 +135,5 @@ test('the last write of a side to a key is counted, unless the kept side has it 
       }
     },
   );
-  fc.assert(rule, {numRuns: 6_000});
+  await fc.assert(rule, {numRuns: 6_000});
 });

@@ -1,7 +1,6 @@
 // deployment/examination/sides/logged-writes.ts: what the requests of a log ask to do with some keys. A compaction removes the
 // order of writes from a database, but not from the WAL.
 import type {ByteString} from '../../../base/byte-string.ts';
-import {groupBy} from '../../../base/group-by.ts';
 import {isInRange} from '../../../explain/story/causality/phrases.ts';
 import type {RaftRequestBody} from '../../../server-core/etcdserverpb/raft-request.ts';
 import {type Compare, NO_LEASE, type RequestOp} from '../../../server-core/etcdserverpb/types.ts';
@@ -32,7 +31,7 @@ export function loggedWrites(
 ): ReadonlyMap<ByteString, readonly LoggedWrite[]> {
   const keys = [...leaseOfKey.keys()];
   const writes = new Map(keys.map((key): [ByteString, LoggedWrite[]] => [key, []]));
-  const keysOfLease = groupBy(keys, (key) => leaseOfKey.get(key));
+  const keysOfLease = Map.groupBy(keys, (key) => leaseOfKey.get(key));
   const noteDeletions = (deleted: readonly ByteString[], dependsOn: Dependence): void => {
     for (const key of deleted) writes.get(key)?.push({checksum: undefined, dependsOn});
   };

@@ -1,6 +1,6 @@
 // deployment/examination/testing/scripted-members.ts: three endpoints on loopback that answer as healthy members of 3.6 do, unless a test says otherwise.
 import {once} from 'node:events';
-import {createServer} from 'node:http2';
+import {createServer, type ServerHttp2Stream} from 'node:http2';
 import {type AddressInfo, createServer as createListener, type Socket} from 'node:net';
 import {onTestFinished} from 'vitest';
 import {toMemberId} from '../../../base/ids.ts';
@@ -48,7 +48,7 @@ function usualAnswer(what: string, member: number): Answer {
 }
 
 async function serve(answerTo: (what: string) => Answer, isDown: boolean): Promise<Endpoint> {
-  const grpc = createServer().on('stream', (stream, {':path': path = ''}) => {
+  const grpc = createServer().on('stream', (stream: ServerHttp2Stream, {':path': path = ''}) => {
     const answer = answerTo(path.replace(/.*\//, ''));
     stream.on('error', () => undefined).resume();
     if (typeof answer === 'string')

@@ -26,7 +26,7 @@ env:
 jobs:
   campaign:
     runs-on: ubuntu-24.04
-    container: node:24
+    container: node:26
     timeout-minutes: 40
     # The second job builds etcd with Go's race detector. Remove `race` if you do not want it.
     strategy:

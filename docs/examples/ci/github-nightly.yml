@@ -22,7 +22,7 @@ jobs:
   # `npm pack` refuses its own argument with the value `root`, so the options have `all`.
   package:
     runs-on: ubuntu-24.04
-    container: node:24
+    container: node:26
     timeout-minutes: 10
     steps:
       - uses: actions/checkout@v6
@@ -37,7 +37,7 @@ jobs:
   shard:
     needs: package
     runs-on: ubuntu-24.04
-    container: node:24
+    container: node:26
     timeout-minutes: 40
     strategy:
       fail-fast: false
@@ -78,7 +78,7 @@ jobs:
     # Also if a shard has failed: the report then has its causes, or says that it is missing.
     if: ${{ !cancelled() }}
     runs-on: ubuntu-24.04
-    container: node:24
+    container: node:26
     timeout-minutes: 20
     steps:
       - uses: actions/checkout@v6

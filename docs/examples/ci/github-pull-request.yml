@@ -15,7 +15,7 @@ env:
 jobs:
   campaign:
     runs-on: ubuntu-24.04
-    container: node:24
+    container: node:26
     timeout-minutes: 15
     steps:
       - uses: actions/checkout@v6

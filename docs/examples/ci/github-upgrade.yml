@@ -26,7 +26,7 @@ env:
 jobs:
   upgrade:
     runs-on: ubuntu-24.04
-    container: node:24
+    container: node:26
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v6

@@ -1,6 +1,6 @@
 # A nightly campaign on four machines. Copy it into .gitlab-ci.yml, set the four variables, and add a pipeline schedule.
 .etcdsim:
-  image: node:24
+  image: node:26
   variables:
     # One commit, or a tarball from `npm pack`: its URL, or its path in the repository, beginning with `./`.
     ETCDSIM_PACKAGE: git+https://HOST/PATH/etcdsim.git#COMMIT

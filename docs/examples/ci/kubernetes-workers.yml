@@ -23,7 +23,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: worker
-          image: node:24
+          image: node:26
           workingDir: /home/node
           # With exec, the worker itself receives SIGTERM.
           command:

@@ -10,7 +10,7 @@ presubmits:
       spec:
         containers:
           # Replace it with an image that also has what your build needs.
-          - image: node:24
+          - image: node:26
             # With exec, etcdsim itself receives the signal if the job is aborted.
             command:
               - sh

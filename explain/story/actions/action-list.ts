@@ -1,7 +1,6 @@
 // explain/story/actions/action-list.ts: all that a run does until its failure, as one list in the order of time: requests,
 // faults and steps. It is made from what was really sent, so it is the same for plans, audits, experiments and cases.
 
-import {groupBy} from '../../../base/group-by.ts';
 import {printable} from '../../../base/printable.ts';
 import type {Transcript} from '../../../cluster/control/members/transcript.ts';
 import {isCasePlan} from '../../../library/journal/record.ts';
@@ -99,7 +98,10 @@ function withoutRepeats(actions: readonly ListedAction[]): ListedAction[] {
 
 /** That of the last request, unless they have ended in different ways: then it would hide a write that was acknowledged. */
 function resultOfAll(run: readonly ListedAction[]): ListedAction['result'] {
-  const ways = groupBy(run, ({result}) => /^(?:error.*|no response|given up)/.exec(result?.short ?? '')?.[0] ?? 'ok');
+  const ways = Map.groupBy(
+    run,
+    ({result}) => /^(?:error.*|no response|given up)/.exec(result?.short ?? '')?.[0] ?? 'ok',
+  );
   if (ways.size === 1) return run.at(-1)?.result;
   const text = listed([...ways].map(([way, some]) => `${way} (${some.length})`));
   return {short: text, full: text};
@@ -129,7 +131,7 @@ function withFewerRequests(actions: readonly Told[]): Told[] {
   const requests = actions.filter(({kind}) => kind === 'request');
   if (requests.length <= REQUESTS_MAX) return [...actions];
   const last = new Set(requests.slice(-LAST_REQUESTS));
-  const byRpc = groupBy(requests, ({rpc}) => rpc);
+  const byRpc = Map.groupBy(requests, ({rpc}) => rpc);
   const isKept = (one: Told, at: number): boolean =>
     (one.kind !== 'request' && !one.text.startsWith('wait ')) ||
     one.isNamed === true ||
@@ -154,6 +156,6 @@ function summaryOf(omitted: readonly Told[]): readonly Told[] {
   const requests = omitted.filter(({kind}) => kind === 'request');
   const [first] = omitted;
   if (first === undefined || requests.length < 2) return omitted;
-  const kinds = [...groupBy(requests, ({rpc}) => rpc)].map(([rpc, some]) => `${some.length} ${rpc}`);
+  const kinds = [...Map.groupBy(requests, ({rpc}) => rpc)].map(([rpc, some]) => `${some.length} ${rpc}`);
   return [{atUs: first.atUs, kind: 'remark', text: `${counted(requests.length, 'more request')}: ${listed(kinds)}`}];
 }

@@ -1,5 +1,4 @@
 // explain/story/causality/log.ts: the entries that members applied, and the requests of clients that they come from.
-import {groupBy} from '../../../base/group-by.ts';
 import type {MemberChange} from '../../../cluster/evidence/change-recording.ts';
 import {requestText} from '../../../history/applied-writes.ts';
 import {isReadOnly, type Operation} from '../../../history/operation.ts';
@@ -38,7 +37,7 @@ function withEffect(meaning: EntryMeaning, {changed}: Applied, granted: Set<Thin
 export function appliedEntries({steps, record}: Seen): AppliedEntry[] {
   const values = new ShortValues();
   const acknowledged = record.operations.filter(({request, outcome}) => outcome.kind === 'ok' && !isReadOnly(request));
-  const byRequest = groupBy(acknowledged, ({request}) => requestText(request, values));
+  const byRequest = Map.groupBy(acknowledged, ({request}) => requestText(request, values));
   const known = new Set<string>();
   const granted = new Set<Thing>();
   const taken = new Set<Operation | undefined>();

@@ -1,6 +1,5 @@
 // explain/story/causality/raft.ts: elections, the way of an entry to the disks, and how a read gets its read index.
 
-import {groupBy} from '../../../base/group-by.ts';
 import type {HeldState, SentMessage} from '../../../cluster/evidence/step-recording.ts';
 import {checkNamed} from '../../../history/findings/checks.ts';
 import {isReadOnly, type Operation} from '../../../history/operation.ts';
@@ -139,7 +138,7 @@ export function logsText(seen: Seen, atUs: number): string {
     const log = seen.steps.outside.logAt(member, atUs);
     return log === undefined ? [] : [{...log, member, role: '', end: `entry ${log.lastIndex} of term ${log.lastTerm}`}];
   });
-  const alike = groupBy(logs, ({syncedIndex, lastIndex, role, end}) => {
+  const alike = Map.groupBy(logs, ({syncedIndex, lastIndex, role, end}) => {
     const notes = [
       role === 'learner' ? 'learner' : [],
       syncedIndex > 0 && syncedIndex < lastIndex ? `on disk up to entry ${syncedIndex}` : [],

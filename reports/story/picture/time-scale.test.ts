@@ -1,5 +1,5 @@
 // The time axis: everything that needs width has it, and idle periods are cut.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {CUT_WIDTH, type Need, placeTimes, type Step, type Stop, timeSteps, widthOf} from './time-scale.ts';
 
@@ -46,14 +46,14 @@ test('a power cut that is drawn as a band is not a cut of the time axis', () => 
   expect(cutsOf(timeSteps([need(0, 1_000), need(1_000, 101_000, 70), need(101_000, 102_000)]))).toEqual([]);
 });
 
-test('any needs: times ascend without a gap, and each need has its width', () => {
+test('any needs: times ascend without a gap, and each need has its width', async () => {
   const needs = fc.array(
     fc
       .tuple(fc.integer({min: 0, max: 5_000_000}), fc.integer({min: 0, max: 200_000}), fc.integer({min: 0, max: 80}))
       .map(([fromUs, duration, width]) => need(fromUs, fromUs + duration, duration === 0 ? 0 : width)),
     {maxLength: 30},
   );
-  fc.assert(
+  await fc.assert(
     fc.property(needs, (all) => {
       const steps = timeSteps(all);
       for (const [index, {fromUs, toUs, width}] of steps.entries()) {

@@ -1,6 +1,5 @@
 // runs/baseline/change/changed-branches.ts: the changed lines that stand for the branches of a change. Lines alone say little:
 // the condition of a new `if` runs in every test, and its body in none.
-import {groupBy} from '../../../base/group-by.ts';
 import {branchesIn} from '../../../cluster/engines/binary/branches/etcd-branches.ts';
 import {etcdFunctionsOf} from '../../../cluster/engines/binary/branches/etcd-source.ts';
 import type {GoTable} from '../../../sim/linux/executable/go-table.ts';
@@ -16,7 +15,7 @@ export function withBranches(
   functions: ReadonlySet<string>,
 ): ChangedLine[] {
   const branches = [...etcdFunctionsOf(table, ({name}) => functions.has(name))].flatMap(branchesIn);
-  const byFile = groupBy(branches, ({place}) => `${place.package}/${place.file}`);
+  const byFile = Map.groupBy(branches, ({place}) => `${place.package}/${place.file}`);
   return edits.flatMap((lines) => {
     const isChanged = (number: number | undefined): boolean => lines.some(({line}) => line === number);
     const own = byFile.get(lines[0]?.file ?? '')?.filter(({bodyLine}) => isChanged(bodyLine)) ?? [];

@@ -1,6 +1,5 @@
 // runs/baseline/change/changed-lines.ts: the lines of a diff that have code in a binary, and the addresses of that code.
 
-import {groupBy} from '../../../base/group-by.ts';
 import type {Limit} from '../../../scenarios/search/lowered-limits.ts';
 import {GoLines, type LineCode} from '../../../sim/linux/executable/go-lines.ts';
 import type {GoTable} from '../../../sim/linux/executable/go-table.ts';
@@ -98,8 +97,8 @@ export function placeDiff(
       edited.push(own);
     }
   }
-  const lines = [...groupBy(withBranches(edited, tables.after, functions), ({file}) => file).values()].flatMap((own) =>
-    own.sort((a, b) => a.line - b.line),
+  const lines = [...Map.groupBy(withBranches(edited, tables.after, functions), ({file}) => file).values()].flatMap(
+    (own) => own.sort((a, b) => a.line - b.line),
   );
   const misfit = (what: string, places: readonly string[], result: string): string[] =>
     places.length === 0

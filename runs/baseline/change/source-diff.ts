@@ -84,7 +84,7 @@ const unaligned = (line: string): string =>
 /** One longer name realigns its neighbours. They can be on the path of every request, and are no change. */
 function withoutRealigned(lines: readonly string[]): string[] {
   const result: string[] = [];
-  for (let from = 0; from < lines.length; ) {
+  for (let from = 0; from < lines.length;) {
     let to = from;
     while (/^[+-]/.test(lines[to] ?? '')) to++;
     const [removed, added] = ['-', '+'].map((sign) => lines.slice(from, to).filter((one) => one.startsWith(sign))) as [

@@ -1,6 +1,5 @@
 // runs/baseline/cost/comparison.ts: compares the costs of one group of actions on two builds.
 // Guarantee: each warning has shown with three seeds, and each other difference of a change with two.
-import {groupBy} from '../../../base/group-by.ts';
 import type {BothBuilds, CostCurve, CostDifference, Measure} from '../../../reports/baseline/cost-summary.ts';
 import {listed} from '../../../reports/format.ts';
 import type {ChangedLine} from '../change/change.ts';
@@ -80,8 +79,8 @@ function pairedPoints({baseline, build}: BothBuilds<GroupCosts>): BothBuilds<Poi
 /** A change on a common path differs in hundreds of actions. Each measure keeps those in which it has risen or fallen the most. */
 function largestOf(all: readonly Candidate[]): Candidate[] {
   const sorted = all.toSorted((a, b) => ratioOf(b.measure, b) - ratioOf(a.measure, a));
-  const firsts = [...groupBy(sorted, (one) => `${one.measure} ${isWorse(one)}`).values()].flatMap((own) => {
-    const kinds = [...groupBy(own, ({actions}) => actions[0]?.kind).values()];
+  const firsts = [...Map.groupBy(sorted, (one) => `${one.measure} ${isWorse(one)}`).values()].flatMap((own) => {
+    const kinds = [...Map.groupBy(own, ({actions}) => actions[0]?.kind).values()];
     return kinds.slice(0, PROFILED_KINDS_MAX).map(([first]) => first as Candidate);
   });
   return all.filter((one) =>
@@ -126,7 +125,7 @@ export class Comparison {
 
   private candidatesIn(group: Group, costs: BothBuilds<GroupCosts>): Candidate[] {
     const {sensitivity} = this.setup;
-    const byAction = groupBy(pairedPoints(costs), ({build}) => build.action.name);
+    const byAction = Map.groupBy(pairedPoints(costs), ({build}) => build.action.name);
     const ofActions = [...byAction.values()].flatMap((points) => {
       const [{build: first}] = points as [BothBuilds<Point>];
       return (Object.keys(first.cost) as Measure[]).flatMap((measure): Candidate[] => {

@@ -1,6 +1,5 @@
 // runs/baseline/cost/groups.ts: the actions whose costs are compared, in the groups that are one run of a campaign each.
 // Guarantee: they are a function of the two builds and the change, so all threads, shards and workers have the same.
-import {groupBy} from '../../../base/group-by.ts';
 import {stageOf} from '../differential/stage.ts';
 import {allForms, allPairs, isSmall} from '../differential/tables/requests.ts';
 import {type Action, inHarmlessOrder} from '../experiments/actions/action.ts';
@@ -21,12 +20,12 @@ function grouped(actions: readonly Action[]): Group[] {
     `${hasUsers({actions: [action]})} ${action.needsSnapshots} ${isEvent(action)} ${action.subjects.includes('members')} ${action.rank > 0} ${isRareRead(action)}`;
   // Those are the most and the cheapest, so they come first.
   const all = [...actions.filter(isRareRead), IDLE, ...actions.filter((action) => !isRareRead(action))];
-  return [...groupBy(all, kindOf).values()].flatMap((own) => {
+  return [...Map.groupBy(all, kindOf).values()].flatMap((own) => {
     const sorted = inHarmlessOrder(own);
     const countMax = CHAINED_MAX[own.every(({isRead}) => isRead === true) ? 'reads' : 'others'];
     const count = Math.ceil(own.length / countMax);
     // Each group gets its share of the removals, which would otherwise find nothing after each other.
-    return [...groupBy(sorted, (action) => sorted.indexOf(action) % count).values()].map((chain) => ({
+    return [...Map.groupBy(sorted, (action) => sorted.indexOf(action) % count).values()].map((chain) => ({
       site: ONE,
       actions: chain,
       isChained: true,

@@ -1,7 +1,6 @@
 // runs/baseline/differential/causes.ts: reduces the differences of some scripts to their causes.
 // Guarantee: each cause has shown in a script of its own, with the same values on each build, with SEED_COUNT new seeds,
 // and with the last of them in a new cluster.
-import {groupBy} from '../../../base/group-by.ts';
 import type {Source} from '../../../cluster/probes/experiments/observations.ts';
 import {rpcOf} from '../../../reports/baseline/differential-summary.ts';
 import {ONE} from '../experiments/draft.ts';
@@ -99,7 +98,7 @@ export class CauseFinder {
     const ofRequests = all.filter(
       ({script, action}) => action !== undefined && action.kind !== 'command' && script.actions.includes(action),
     );
-    const firsts = [...groupBy(ofRequests, (one) => `${causeOf(one)} ${one.action?.caller}`).values()].flatMap(
+    const firsts = [...Map.groupBy(ofRequests, (one) => `${causeOf(one)} ${one.action?.caller}`).values()].flatMap(
       ([first]) => first?.action ?? [],
     );
     const singles = [...new Set(firsts)]
@@ -136,7 +135,7 @@ export class CauseFinder {
     // A message and its fields are one sort, and so are the names and the values of metrics.
     const sortOf = ({source}: Difference): string =>
       isOne ? '' : source.replace(/ (field|name)$/, '').replace('gauge', 'metric');
-    for (const own of groupBy(differences, sortOf).values())
+    for (const own of Map.groupBy(differences, sortOf).values())
       this.causes.push({script, difference: own[0] as Difference, differences: own});
     for (const one of differences) this.known.add(causeOf(one));
     const own = rpcOf(differences[0]?.kind ?? '');

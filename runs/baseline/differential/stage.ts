@@ -4,7 +4,6 @@
 import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {must} from '../../../base/assert.ts';
-import {groupBy} from '../../../base/group-by.ts';
 import {writeText} from '../../../base/host/files.ts';
 import {fingerprintOf} from '../../../base/host/fingerprint.ts';
 import type {Action} from '../experiments/actions/action.ts';
@@ -54,7 +53,7 @@ function executionsIn(script: Script, {reached}: ScriptRun): Execution[] {
   const actionAt = (move: number): Action | undefined =>
     actions[move] ?? (script.actions.length === 1 ? script.actions[0] : undefined);
   const hits = reached.flatMap((names, move) => names.map((name) => ({name, action: actionAt(move)})));
-  return [...groupBy(hits, ({action}) => action)].flatMap(([action, own]) =>
+  return [...Map.groupBy(hits, ({action}) => action)].flatMap(([action, own]) =>
     action === undefined ? [] : [{site: script.site, action, names: [...new Set(own.map(({name}) => name))]}],
   );
 }
@@ -82,7 +81,7 @@ export class Stage implements Earlier {
   runOnBuild(batch: Batch): Round[] {
     const {probe, labs} = this;
     const rounds: Round[] = [];
-    for (let scripts = batch.scripts(this); scripts.length > 0 && rounds.length < ROUNDS_MAX; ) {
+    for (let scripts = batch.scripts(this); scripts.length > 0 && rounds.length < ROUNDS_MAX;) {
       const runs = runScripts(labs.build, scripts, {seed: FIRST_SEED, probe, isWide: true});
       rounds.push({scripts, runs});
       scripts = scripts.flatMap((script, at) => restOf(script, runs[at] as ScriptRun));
@@ -116,7 +115,7 @@ export class Stage implements Earlier {
       const all = this.executions(({topic}) => topic === 'requests' || topic === 'faults').filter(
         ({action}) => action.isRead !== true || action.rank === 0,
       );
-      const ways = groupBy(all, ({action, names}) => `${isEvent(action) ? '' : action.kind} ${names.toSorted()}`);
+      const ways = Map.groupBy(all, ({action, names}) => `${isEvent(action) ? '' : action.kind} ${names.toSorted()}`);
       return this.failedCallsOf([...ways.values()].flatMap((own) => own.slice(0, 1)));
     });
 

@@ -1,6 +1,5 @@
 // runs/baseline/differential/wording.ts: a cause as a change of behaviour, in the parts of a sentence.
 
-import {groupBy} from '../../../base/group-by.ts';
 import {crashIn, HANGS} from '../../../cluster/probes/experiments/outcome.ts';
 import {isCrashMessage} from '../../../history/findings/crash-site.ts';
 import type {BehaviourChange} from '../../../reports/baseline/differential-summary.ts';
@@ -137,7 +136,7 @@ export function changeOf({script, difference, differences}: Cause, line: string 
   const telling = differences.filter(
     ({source}) => !['metric', 'gauge'].includes(source) || difference.source !== 'response',
   );
-  const [first = '', ...others] = [...groupBy(telling, ({kind}) => kind).values()].map((all, at) => {
+  const [first = '', ...others] = [...Map.groupBy(telling, ({kind}) => kind).values()].map((all, at) => {
     const {subject} = subjectOf(all[0] as Difference);
     const isNamed = at > 0 && subject !== '' && subject !== subjectOf(difference).subject;
     return `${isNamed ? `${subject}: ` : ''}${effectOf(all)}`;

@@ -2,7 +2,6 @@
 // leave it usable.
 import {must} from '../../../base/assert.ts';
 import type {GoFrame} from '../../../base/go-process.ts';
-import {groupBy} from '../../../base/group-by.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {EXPERIMENTS, type Experiment, type Move} from '../../../cluster/probes/experiments/experiment-schema.ts';
 import type {ReachedLine} from '../../../cluster/probes/experiments/line-traps.ts';
@@ -63,7 +62,7 @@ const clusterOf = (draft: Draft): string =>
 
 /** The drafts that can share a cluster, in their order. */
 const byCluster = (drafts: readonly Draft[]): Draft[][] =>
-  [...groupBy(drafts, (draft) => (needsOwnCluster(draft) ? draft : clusterOf(draft))).values()].sort(
+  [...Map.groupBy(drafts, (draft) => (needsOwnCluster(draft) ? draft : clusterOf(draft))).values()].sort(
     ([a], [b]) => Number(needsOwnCluster(a as Draft)) - Number(needsOwnCluster(b as Draft)),
   );
 

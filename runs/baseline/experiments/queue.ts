@@ -31,7 +31,7 @@ export class ExperimentQueue {
   /** Removes the next sets, until they cost so much together. Empty: none is left. */
   take(cost: number): ExperimentSet[] {
     const sets: ExperimentSet[] = [];
-    for (let sum = 0; sum < cost; ) {
+    for (let sum = 0; sum < cost;) {
       const [family] = [...this.families.values()]
         .filter(({entries}) => entries.length > 0)
         .sort((a, b) => a.spent - b.spent);

@@ -1,6 +1,5 @@
 // runs/baseline/experiments/sets.ts: the experiments with holds that follow from the trace of an action. A set has all that share their
 // comparison with the baseline. Its distance says how far it is from what most likely shows a mistake in the change.
-import {groupBy} from '../../../base/group-by.ts';
 import type {Action} from './actions/action.ts';
 import {type Catalog, distanceBetween} from './actions/catalog.ts';
 import {costOf, type Draft, held, inOrder, isEvent, type Pair, type Place, positionsOf} from './draft.ts';
@@ -49,7 +48,7 @@ export const costOfSet = (set: ExperimentSet): number =>
  * good as one before it. A later pass of a line is one step farther.
  */
 export function distinctPlaces({lines}: Pick<Trace, 'lines'>, places: Places): DistantPlace[] {
-  return [...groupBy(lines, ({member}) => member)].flatMap(([member, reached]) => {
+  return [...Map.groupBy(lines, ({member}) => member)].flatMap(([member, reached]) => {
     const runs: {readonly lines: Line[]; hitCount: number; readonly isAfterChange: boolean}[] = [];
     let before: Line | undefined;
     for (const {line: name, hitCount} of reached) {
@@ -110,8 +109,8 @@ export function setsOfPairs(
 ): ExperimentSet[] {
   const {site, action: first, at} = trace;
   const lines = linesOfTrace(trace);
-  const planned = [...groupBy(places, ({member}) => member)].flatMap(([member, own]) => {
-    const sorted = [...groupBy(own, ({distance}) => distance)]
+  const planned = [...Map.groupBy(places, ({member}) => member)].flatMap(([member, own]) => {
+    const sorted = [...Map.groupBy(own, ({distance}) => distance)]
       .sort(([a], [b]) => a - b)
       .flatMap(([, same]) => spread(same));
     return concurrent(member).flatMap(([second, distance]) => {
@@ -127,7 +126,7 @@ export function setsOfPairs(
     });
   });
   const wanted = planned.filter(({distance}) => distance <= DISTANCE_MAX);
-  return [...groupBy(wanted, ({second, distance}) => `${second?.name} ${distance}`).values()].map((same) => {
+  return [...Map.groupBy(wanted, ({second, distance}) => `${second?.name} ${distance}`).values()].map((same) => {
     const {second, distance} = same[0] as (typeof same)[number];
     const pair = {site, first, at, second};
     return {distance, pair, lines, sequences: sequencesOf(pair), places: same.map(({place}) => place)};

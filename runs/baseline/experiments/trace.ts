@@ -1,5 +1,4 @@
 // runs/baseline/experiments/trace.ts: finds out which moves reach which lines, by making them on the build with those lines traced.
-import {groupBy} from '../../../base/group-by.ts';
 import {HITS_MAX, type ReachedLine} from '../../../cluster/probes/experiments/line-traps.ts';
 import {SETTLE} from '../../../scenarios/search/space/moves.ts';
 import type {Action} from './actions/action.ts';
@@ -19,7 +18,7 @@ export interface Trace {
 export const TRACE_SEED = 1;
 
 export function joinedLines(parts: readonly (readonly ReachedLine[])[]): ReachedLine[] {
-  const byPlace = groupBy(parts.flat(), ({line, member}) => `${line} ${member}`);
+  const byPlace = Map.groupBy(parts.flat(), ({line, member}) => `${line} ${member}`);
   return [...byPlace.values()].map((all) => ({
     ...(all[0] as ReachedLine),
     hitCount: Math.min(
@@ -41,7 +40,7 @@ function tracesIn({site, actions}: Draft, {reached}: Pick<Result, 'reached'>): T
 
 /** Reads leave the past as it is, so those of one subject share an experiment. */
 export function draftsOfEach(site: Site, actions: readonly Action[]): Draft[] {
-  const reads = groupBy(
+  const reads = Map.groupBy(
     actions.filter(({isRead}) => isRead === true),
     ({subjects}) => subjects.join(),
   );

@@ -115,7 +115,7 @@ export class RaftLab {
 
   /** Moves the members until none of them has anything to do. */
   stabilize(members: readonly LabMember[]): void {
-    for (let busy = true; busy; ) {
+    for (let busy = true; busy;) {
       busy = false;
       for (const member of members) {
         if (!member.raw.hasReady()) continue;

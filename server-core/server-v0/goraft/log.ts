@@ -22,8 +22,7 @@ export const raftError = (message: string): RaftError => ({kind: 'raft-error', m
 
 /** What applying an entry gives: a value for the client, or an error. */
 export type Outcome =
-  | {readonly kind: 'done'; readonly value: object | undefined}
-  | {readonly kind: 'failed'; readonly error: object};
+  {readonly kind: 'done'; readonly value: object | undefined} | {readonly kind: 'failed'; readonly error: object};
 
 export const failedWith = (error: object): Outcome => ({kind: 'failed', error});
 

@@ -60,7 +60,7 @@ export class GdbConnection {
 
   private write(text: string): void {
     const {address, bytes} = this.buffer;
-    for (let at = 0; at < text.length && !this.isClosed; ) {
+    for (let at = 0; at < text.length && !this.isClosed;) {
       const length = bytes.write(text.slice(at), 'latin1');
       at += this.attempt(() => sys(NR.write, this.fd, address, length)) ?? 0;
     }

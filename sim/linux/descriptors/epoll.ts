@@ -75,7 +75,7 @@ export class Epoll extends Descriptor {
   collect(countMax: number): number[] {
     const found: number[] = [];
     const {signalled} = this;
-    for (let index = 0; index < signalled.length && found.length * 4 !== countMax * EVENT_BYTES; ) {
+    for (let index = 0; index < signalled.length && found.length * 4 !== countMax * EVENT_BYTES;) {
       const interest = signalled[index] as Interest;
       const events = readyEvents(interest);
       if (events !== 0 && (interest.events & POLL.ONESHOT) !== 0) interest.events = DISABLED;

@@ -1,7 +1,6 @@
 // sim/linux/executable/go-diff.ts: the functions whose machine code differs between two builds of one program by the same Go.
 // Any change moves other functions and data, and so changes the instructions that refer to them. Those must point to the
 // same thing in both builds.
-import {groupBy} from '../../../base/group-by.ts';
 import type {Step} from '../processors/processor.ts';
 import type {GoFunction, GoTable} from './go-table.ts';
 
@@ -47,10 +46,10 @@ function paired(before: GoTable, after: GoTable): Compared[] {
     old,
     uses: old && movedData({table: before, one: old}, {table: after, one}),
   });
-  const earlier = groupBy(before.functions, ({fullName}) => fullName);
+  const earlier = Map.groupBy(before.functions, ({fullName}) => fullName);
   const byName = after.functions.map((one) => compare(one, earlier.get(one.fullName)?.shift()));
   const kept = new Set(byName.flatMap(({old, uses}) => (uses === undefined ? [] : old)));
-  const others = groupBy(
+  const others = Map.groupBy(
     before.functions.filter((old) => !kept.has(old)),
     unnumbered,
   );

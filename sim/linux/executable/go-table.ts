@@ -104,7 +104,7 @@ export class GoTable implements FunctionTable {
   at(address: number): GoFunction | undefined {
     const {functions} = this;
     let low = 0;
-    for (let high = functions.length; low < high; ) {
+    for (let high = functions.length; low < high;) {
       const middle = (low + high) >> 1;
       if ((functions[middle] as GoFunction).address <= address) low = middle + 1;
       else high = middle;
@@ -142,7 +142,7 @@ export class GoTable implements FunctionTable {
     return (address) => {
       const frames: GoFrame[] = [];
       let inner = Number.POSITIVE_INFINITY;
-      for (let pc: number | undefined = address - outer.address; pc !== undefined; ) {
+      for (let pc: number | undefined = address - outer.address; pc !== undefined;) {
         const number = fileAt(pc);
         const index: number = indexAt(pc);
         // A caller comes before its callee in the tree. In some `init` functions, Go 1.26 gives calls the parent
@@ -270,7 +270,7 @@ export class GoTable implements FunctionTable {
       }
       return number;
     };
-    for (let value = -1, untilPc = 0; ; ) {
+    for (let value = -1, untilPc = 0; ;) {
       const change = varint();
       if (change === 0 && untilPc > 0) return;
       value += (change >>> 1) ^ -(change & 1);

@@ -181,7 +181,7 @@ export class GoHeap implements Heap {
     this.listAddress ??= this.findList();
     const newest = this.listAddress === undefined ? 0 : this.wordAt(this.listAddress);
     const added: {readonly counts: number; readonly site: HeapSite}[] = [];
-    for (let address = newest; address !== this.newest; ) {
+    for (let address = newest; address !== this.newest;) {
       const head = tracee.peek(address, BUCKET.bytes);
       const [older, objectBytes] = [get64(head, BUCKET.older), get64(head, BUCKET.objectBytes)];
       const stackBytes = get64(head, BUCKET.depth) * WORD;

@@ -22,7 +22,7 @@ export function stackOf(tracee: Tracee, tid: number, place?: 'at entry'): number
   const addresses = [getWord(regs, REG.programCounter)];
   try {
     if (place !== undefined) addresses.push(REG.returnAddress(tracee, regs));
-    for (let frame = getWord(regs, REG.framePointer); frame !== 0 && addresses.length < STACK_FRAMES_MAX; ) {
+    for (let frame = getWord(regs, REG.framePointer); frame !== 0 && addresses.length < STACK_FRAMES_MAX;) {
       const link = tracee.peekInts(frame, 16);
       addresses.push(getWord(link, 8));
       frame = getWord(link, 0);

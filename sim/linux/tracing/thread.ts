@@ -121,7 +121,7 @@ export class Thread implements Wait {
     const {tracee} = process;
     this.site = undefined;
     this.reply = undefined;
-    for (let signal = 0, cpuSeconds = 0, ticks = 0; ; ) {
+    for (let signal = 0, cpuSeconds = 0, ticks = 0; ;) {
       const status = tracee.run(tid, signal);
       const event = stopEvent(status);
       signal = event === EVENT.NONE ? stopSignal(status) : 0;

@@ -240,7 +240,7 @@ export class Tracee {
 
   peekString(address: number): string {
     const parts: Buffer[] = [];
-    for (let at = address; ; ) {
+    for (let at = address; ;) {
       // The next page may not exist.
       const part = this.peek(at, PAGE_BYTES - (at % PAGE_BYTES));
       const end = part.indexOf(0);

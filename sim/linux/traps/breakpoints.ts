@@ -2,7 +2,6 @@
 // Guarantee: a breakpoint at which nothing acts changes neither the virtual time nor the digest.
 
 import type {Fiber} from '../../../base/env/fiber.ts';
-import {groupBy} from '../../../base/group-by.ts';
 import {type FunctionTrap, LOG_MOMENT, type TrapAction} from '../../function-traps.ts';
 import {getWord, PAGE_BYTES, setWord} from '../calls/abi.ts';
 import {framesOf, type GoFunction, type GoTable} from '../executable/go-table.ts';
@@ -73,7 +72,7 @@ export class Breakpoints implements CoveredCode, ThreadTraps {
     if (armed !== this.traps) this.change(armed);
     this.isCollecting = false;
     if (this.collected.length === 0) return;
-    const byPage = groupBy(this.collected, (address) => address - (address % PAGE_BYTES));
+    const byPage = Map.groupBy(this.collected, (address) => address - (address % PAGE_BYTES));
     this.collected = [];
     for (const [page, addresses] of byPage) this.updatePage(page, addresses);
   }

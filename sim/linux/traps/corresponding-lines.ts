@@ -57,7 +57,7 @@ function commonLengths(own: readonly string[], other: readonly string[]): (i: nu
 function commonPairs(own: readonly string[], other: readonly string[]): [number, number][] {
   const lengthAt = commonLengths(own, other);
   const pairs: [number, number][] = [];
-  for (let [i, j] = [0, 0]; i < own.length && j < other.length; ) {
+  for (let [i, j] = [0, 0]; i < own.length && j < other.length;) {
     if (own[i] === other[j]) pairs.push([i++, j++]);
     else if (lengthAt(i + 1, j) >= lengthAt(i, j + 1)) i++;
     else j++;

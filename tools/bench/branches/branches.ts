@@ -4,7 +4,6 @@ import {appendFileSync, existsSync, readFileSync, writeFileSync} from 'node:fs';
 import {availableParallelism} from 'node:os';
 import {delimiter, join} from 'node:path';
 import {hashText} from '../../../base/digest.ts';
-import {groupBy} from '../../../base/group-by.ts';
 import {NoAnswer} from '../../../base/host/pool.ts';
 import type {Decision} from '../../../cluster/engines/binary/branches/decision.ts';
 import {textOfPlace} from '../../../cluster/engines/binary/branches/etcd-source.ts';
@@ -93,7 +92,7 @@ function figuresOf(tried: readonly Tried[]): Figure[] {
     better: name.startsWith('fails') ? 'higher' : 'lower',
   });
   const having = (wanted: string): Tried[] => tried.filter(({outcome}) => outcome === wanted);
-  const bySource = groupBy(having('fails the job'), ({source}) => source);
+  const bySource = Map.groupBy(having('fails the job'), ({source}) => source);
   const seconds = tried.reduce((sum, one) => sum + one.seconds, 0) / tried.length;
   return [
     ...OUTCOMES.map((outcome) => counted(outcome, having(outcome))),

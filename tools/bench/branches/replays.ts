@@ -1,5 +1,4 @@
 // tools/bench/branches/replays.ts: chooses the few runs that stand in for a whole night on a mutant.
-import {groupBy} from '../../../base/group-by.ts';
 import type {Decision} from '../../../cluster/engines/binary/branches/decision.ts';
 import {isIndependent} from '../../../history/findings/independent.ts';
 import {keyOfLine, type ResultLine} from '../../../runs/output/result-line.ts';
@@ -30,7 +29,7 @@ function runsThatExecute(id: number, ofSource: readonly ResultLine[]): readonly 
 /** How much rarely executed code near the mutant a run has reached. Such a run is the likeliest to depend on the mutant. */
 function nearnessTo({place}: Decision, {lines, decisions}: Night): (line: ResultLine) => number {
   const noted = lines.flatMap((line) => line.decisions ?? []);
-  const notes = groupBy(noted, (id) => id);
+  const notes = Map.groupBy(noted, (id) => id);
   const weights = new Map<number, number>();
   for (const {id, place: other} of decisions) {
     if (other.package !== place.package) continue;
@@ -43,14 +42,14 @@ function nearnessTo({place}: Decision, {lines, decisions}: Night): (line: Result
 /** Of the runs that have executed it. The sources take turns, and the search has two, as it has half of a night. */
 export function runsToReplay(night: Night, mutant: Decision): ResultLine[] {
   const sourceOf = (line: ResultLine): string => sourceOfRun(night.spec, keyOfLine(line));
-  const own = [...groupBy(night.lines, sourceOf).values()].flatMap((lines) => runsThatExecute(mutant.id, lines));
+  const own = [...Map.groupBy(night.lines, sourceOf).values()].flatMap((lines) => runsThatExecute(mutant.id, lines));
   const whole = own.filter((line) => !isUnfit(line));
   const nearness = nearnessTo(mutant, night);
   const nearestFirst = (whole.length > 0 ? whole : own)
     .map((line) => ({line, nearness: nearness(line)}))
     .sort((a, b) => b.nearness - a.nearness)
     .map(({line}) => line);
-  const turns = [...groupBy(nearestFirst, sourceOf)].flatMap(([source, runs]) =>
+  const turns = [...Map.groupBy(nearestFirst, sourceOf)].flatMap(([source, runs]) =>
     runs.map((line, at) => ({line, turn: source === SEARCH ? at / 2 : at + 0.75})),
   );
   return turns

@@ -2,8 +2,6 @@
 // SIGMETRICS 2021). Only the members get them. Generators and checks see the plain release, so they cannot know of a bug.
 // This file must be loaded before the model, so it imports nothing of it that reads the ledger.
 import module from 'node:module';
-import {assert} from '../../../base/assert.ts';
-import {groupBy} from '../../../base/group-by.ts';
 import {remembered} from '../../../base/remembered.ts';
 import {buildOf, fixesOf, minorOf, releaseOf, versionOf} from '../../../server-core/release/release.ts';
 import {mutated, type Replacement} from '../../mutants/mutant.ts';
@@ -16,7 +14,7 @@ export const fixedUpTo = (id: string, patch: string): string => `${id}:up-to:${p
 
 /** A build names hundreds of fixes, and the ledger asks for each of its changes. */
 const fixesById = remembered((build) =>
-  groupBy(
+  Map.groupBy(
     fixesOf(build).map((fix) => fix.split(':')),
     ([id]) => id,
   ),
@@ -44,10 +42,8 @@ const HOOK: Replacement = {
 
 /** Changes the ledger while it is loaded, which also works for the checkout of an earlier version. */
 export function enablePuttingBack(): void {
-  // The declarations are those of the oldest supported Node, which lacks it.
-  assert('registerHooks' in module && typeof module.registerHooks === 'function', 'the checkout has its own Node');
   module.registerHooks({
-    load(url: string, context: object, next: (url: string, context: object) => {source: unknown}) {
+    load(url, context, next) {
       const loaded = next(url, context);
       return url.endsWith(HOOK.file) ? {...loaded, source: mutated(HOOK, String(loaded.source))} : loaded;
     },

@@ -48,7 +48,7 @@ export async function watchCampaign({child, out}: Command, {isEnough, onResult}:
   let seconds = 0;
   let readBytes = 0;
   try {
-    for (let isRunning = true; isRunning && !isEnough(seconds); ) {
+    for (let isRunning = true; isRunning && !isEnough(seconds);) {
       await sleepMs(LOOK_EVERY_MS);
       isRunning = child.exitCode === null && child.signalCode === null;
       if (isRunning) seconds = secondsWithChildren(child);

@@ -69,7 +69,7 @@ export const pageName = (path: string): string => path.replace(/^docs\/|\.md$/g,
 export function execute(command: string, cwd: string, env: NodeJS.ProcessEnv): Promise<Result> {
   return new Promise((done) => {
     exec(command, {cwd, env, maxBuffer: Number.POSITIVE_INFINITY}, (error, stdout, stderr) =>
-      done({status: error === null ? 0 : (error.code ?? -1), stdout, stderr}),
+      done({status: error === null ? 0 : Number(error.code ?? -1), stdout, stderr}),
     );
   });
 }

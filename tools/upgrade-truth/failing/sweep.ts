@@ -40,7 +40,7 @@ export async function sweepCourse(seed: number, sample: number, options: TrialOp
   const past = pastOf(form, isOutage(kind) ? [minor] : [minor, minor + 1], options);
   const sweep = {tried: temporaryFolder(), sample};
   const scores: Score[] = [];
-  for (let triedCount = 0; ; ) {
+  for (let triedCount = 0; ;) {
     const keepIn = `${options.keepIn}-${scores.length + 1}`;
     const score = await scoreOnMachines({past}, {...options, keepIn}, (cluster, own) =>
       isOutage(kind) ? failInOutage(cluster, kind, sweep, own) : failInChange(cluster, kind, sweep, own),

@@ -56,7 +56,7 @@ export class UnluckyOperator {
   /** Repeats the command until it succeeds, with the work by hand and the consents that it asks for. */
   async complete(machine: RealMachine, step: string, values: readonly string[] = []): Promise<Result> {
     const prepared = new Set<string>();
-    for (let failureCount = 0; ; ) {
+    for (let failureCount = 0; ;) {
       const firedCount = this.faults.fired.length;
       const result = await this.run(machine, step, [...values, ...(prepared.size > 0 ? ['by_hand=done'] : [])], false);
       if (result.code === 0 || result.code === EXIT_ELSEWHERE) return result;
@@ -76,7 +76,7 @@ export class UnluckyOperator {
   async isRefused(phase: string, machine: RealMachine, step: string, values: readonly string[] = []): Promise<void> {
     const [{running}, before] = [machine, this.phase];
     this.phase = phase;
-    for (let firedCount = -1; firedCount < this.faults.fired.length; ) {
+    for (let firedCount = -1; firedCount < this.faults.fired.length;) {
       firedCount = this.faults.fired.length;
       const {code} = await this.run(machine, step, values, true);
       const hasGoneOn = machine.running !== running || code === 0;

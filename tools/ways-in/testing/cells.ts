@@ -1,6 +1,5 @@
 // tools/ways-in/testing/cells.ts: makes a test of each cell of the table.
 import {describe, expect, test} from 'vitest';
-import {groupBy} from '../../../base/group-by.ts';
 import type {VirtualEngine} from '../../../history/engine.ts';
 import {withChangedWire} from './changed-wire.ts';
 import type {Change} from './changes.ts';
@@ -31,7 +30,10 @@ export function testWay(name: WayName, way: Way, engineOf: (row: TestedRow) => V
     const engine = engineOf(row);
     return engine === undefined ? [] : [{rule, ...row, engine}];
   });
-  for (const [scriptName, same] of groupBy(cells, ({script, engine}) => `${script.name}, on the ${engine.program}`)) {
+  for (const [scriptName, same] of Map.groupBy(
+    cells,
+    ({script, engine}) => `${script.name}, on the ${engine.program}`,
+  )) {
     const [first] = same;
     if (first === undefined) continue;
     const play = (changes: readonly Change[]) =>

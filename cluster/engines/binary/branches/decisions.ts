@@ -1,7 +1,6 @@
 // cluster/engines/binary/branches/decisions.ts: the branches of a binary, and its calls without a result. A night notes which runs
 // execute each. Its report counts the branches, and the benchmark `branches` switches each off, to see whether a check notices.
 import {hashText} from '../../../../base/digest.ts';
-import {groupBy} from '../../../../base/group-by.ts';
 import type {GoTable} from '../../../../sim/linux/executable/go-table.ts';
 import type {Decision} from './decision.ts';
 import {branchesIn} from './etcd-branches.ts';
@@ -24,7 +23,7 @@ function find(table: GoTable): Decision[] {
     calls.push(...callsIn(code));
   }
   const copies = [...branches, ...withoutResult(calls).map(copyOfCall)];
-  return [...groupBy(copies, ({kind, place}) => `${kind} ${textOfPlace(place)}`)].flatMap(([name, own]) =>
+  return [...Map.groupBy(copies, ({kind, place}) => `${kind} ${textOfPlace(place)}`)].flatMap(([name, own]) =>
     own.slice(0, 1).map((first) => ({...first, id: hashText(name), entrances: own.flatMap((one) => one.entrances)})),
   );
 }
@@ -43,7 +42,7 @@ export function witnessesOf(table: GoTable, knownIds: readonly number[]): Map<nu
   const ids = new Set(knownIds);
   const unknown = decisionsOf(table).filter(({id}) => !ids.has(id));
   const witnesses = unknown.flatMap(({id, entrances}) => entrances.map(({witness}) => ({id, witness})));
-  const byAddress = groupBy(witnesses, ({witness}) => witness);
+  const byAddress = Map.groupBy(witnesses, ({witness}) => witness);
   return new Map([...byAddress].map(([address, own]) => [address, own.map(({id}) => id).join(' ')]));
 }
 
@@ -53,4 +52,4 @@ export const idsIn = (witnessNames: readonly string[]): number[] => [
 
 /** Of a binary and its driver, which both have clientv3. The entrances are those of the first. */
 export const decisionsOfAll = (tables: readonly GoTable[]): Decision[] =>
-  [...groupBy(tables.flatMap(decisionsOf), ({id}) => id).values()].flatMap((own) => own.slice(0, 1));
+  [...Map.groupBy(tables.flatMap(decisionsOf), ({id}) => id).values()].flatMap((own) => own.slice(0, 1));

@@ -1,6 +1,5 @@
 // cluster/engines/binary/branches/etcd-branches.ts: the branches of etcd's server and of clientv3, found in the machine code. A branch is
 // the body of an `if`, a `case` or a loop. That needs no source, and works on stripped binaries.
-import {groupBy} from '../../../../base/group-by.ts';
 import {canAvoid, type FlowBlock, reachableFrom} from '../../../../sim/linux/executable/go-flow.ts';
 import type {Instruction} from '../../../../sim/linux/processors/processor.ts';
 import type {Decision, Entrance} from './decision.ts';
@@ -96,7 +95,7 @@ const keyOf = ({copy, place}: Statement): string => `${copy} ${place.line}`;
 
 /** Of the sides of a condition, the body is the one that comes first in the source. */
 export function branchesIn(code: EtcdFunction): Omit<Decision, 'id'>[] {
-  const byCondition = groupBy(edgesIn(code), ({statement}) => keyOf(statement));
+  const byCondition = Map.groupBy(edgesIn(code), ({statement}) => keyOf(statement));
   for (const one of code.blocks.flatMap(({instructions}) => instructions)) {
     const statement = ALLOCATES.test(code.calleeOf(one)) ? code.statementOf(one) : undefined;
     if (statement !== undefined) byCondition.delete(keyOf(statement));

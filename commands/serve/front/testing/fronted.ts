@@ -71,7 +71,7 @@ export const streamOf = (session: http2.ClientHttp2Session, path: string, header
 /** The messages in these bytes, as far as they are complete. */
 export function messagesIn(bytes: Buffer): Buffer[] {
   const messages: Buffer[] = [];
-  for (let at = 0; at + 5 <= bytes.length; ) {
+  for (let at = 0; at + 5 <= bytes.length;) {
     const end = at + 5 + bytes.readUInt32BE(at + 1);
     if (end <= bytes.length) messages.push(bytes.subarray(at + 5, end));
     at = end;

@@ -1,5 +1,4 @@
 // runs/baseline/differential/tables/events.ts: each fault, snapshot and procedure once, and the usual requests with other settings.
-import {groupBy} from '../../../../base/group-by.ts';
 import {pause} from '../../../../scenarios/search/space/moves.ts';
 import {type Setting, timerUsOf} from '../../../../scenarios/search/space/settings.ts';
 import type {Action, Subject} from '../../experiments/actions/action.ts';
@@ -24,7 +23,7 @@ function faultsAt(site: Site, catalog: Catalog): Action[] {
     .at(site)
     .filter((action) => isEvent(action) && !isProcedure(action) && action.kind !== 'Maintenance/MoveLeader');
   const ofPeers = new Set(site.memberCount === 1 ? [] : faultsAt(ONE, catalog).map(({kind}) => kind));
-  const firsts = [...groupBy(faults, ({kind}) => kind).values()].flatMap((own) => own.slice(0, 1));
+  const firsts = [...Map.groupBy(faults, ({kind}) => kind).values()].flatMap((own) => own.slice(0, 1));
   return faults.filter(
     (action) => action.rank === 0 || action.kind === 'time' || (firsts.includes(action) && !ofPeers.has(action.kind)),
   );

@@ -1,7 +1,6 @@
 // runs/baseline/differential/tables/requests.ts: each form of each request, by each caller, over gRPC and HTTP. All are made from the
 // API's schema, so a new RPC or field needs no entry here.
 
-import {groupBy} from '../../../../base/group-by.ts';
 import {SECOND_US} from '../../../../base/time-units.ts';
 import {repetitionsIn} from '../../../../cluster/clients/requests/request-contents.ts';
 import type {PlannedCall} from '../../../../cluster/clients/requests/request-schema.ts';
@@ -112,7 +111,7 @@ export const chained = (actions: readonly Action[], {memberCount}: Site): Action
 
 /** What concerns the same things needs the same past. */
 export const bySubject = (actions: readonly Action[]): Map<string, Action[]> =>
-  groupBy(actions, ({subjects}) => subjects[0] ?? 'keys');
+  Map.groupBy(actions, ({subjects}) => subjects[0] ?? 'keys');
 
 /** Forms of these destroy what the next form needs. */
 const usesUpPast = (action: Action): boolean =>
@@ -125,7 +124,7 @@ const usesUpPast = (action: Action): boolean =>
 export function scriptsOfEach(actions: readonly Action[]): Script[] {
   const common = new Set(allRequests().map(({name}) => name));
   const isShared = (action: Action): boolean => isPassive(action) || !(common.has(action.name) || usesUpPast(action));
-  const shared = groupBy(actions.filter(isShared), ({kind, isRead}) => `${kind} ${isRead}`);
+  const shared = Map.groupBy(actions.filter(isShared), ({kind, isRead}) => `${kind} ${isRead}`);
   const own = actions.filter((action) => !isShared(action));
   // Large values come last, because they would make the database slow to read for all later scripts.
   const groups = [

@@ -1,7 +1,6 @@
 // runs/baseline/differential/tables/starts.ts: a start of etcd with each flag and gate of its help, and with TLS. A start costs as much as
 // a hundred requests, so it has many settings at once. One that fails is halved until the others have been tried too.
 
-import {groupBy} from '../../../../base/group-by.ts';
 import {CLIENT_PORT, SECOND_CLIENT_PORT} from '../../../../cluster/control/members/member-program.ts';
 import {call} from '../../../../scenarios/search/space/calls.ts';
 import {requests} from '../../../../scenarios/search/space/moves.ts';
@@ -87,7 +86,7 @@ export function groupsOfFlags(flags: readonly Described[]): Setting[] {
       return {option, group};
     }),
   );
-  return [...groupBy(dealt, ({group}) => group).values()].map((own) => own.map(({option}) => option));
+  return [...Map.groupBy(dealt, ({group}) => group).values()].map((own) => own.map(({option}) => option));
 }
 
 export const scriptOfStart = (server: ServerStart): Script => ({site: ONE, server, actions: [], looks: 'none'});

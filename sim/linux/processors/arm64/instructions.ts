@@ -149,7 +149,7 @@ export function decode({address, bytes}: Code): Decoded[] | undefined {
   const all: Decoded[] = [];
   // Large constants follow the code that loads them. A breakpoint among them would change their values.
   const literals = new Set<number>();
-  for (let at = 0; at < words.length * INSTRUCTION_BYTES; ) {
+  for (let at = 0; at < words.length * INSTRUCTION_BYTES;) {
     const instruction: Decoded | undefined = literals.has(at)
       ? {at, end: at + INSTRUCTION_BYTES, kind: 'padding', word: 0}
       : instructionAt(address, words, at / INSTRUCTION_BYTES);

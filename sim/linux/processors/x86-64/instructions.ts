@@ -130,7 +130,7 @@ export function instructionAt(code: Buffer, at: number): Decoded | undefined {
 /** Undefined: an instruction is not known, or a branch does not lead to the start of one. */
 export function decode({bytes: code}: Code): Decoded[] | undefined {
   const all: Decoded[] = [];
-  for (let at = 0; at < code.length; ) {
+  for (let at = 0; at < code.length;) {
     const instruction = instructionAt(code, at);
     if (instruction === undefined) return undefined;
     all.push(instruction);
