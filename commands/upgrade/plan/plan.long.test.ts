@@ -267,6 +267,9 @@ describe.runIf(HAS_BINARIES).concurrent('three static pods whose steps start tog
 });
 
 // These tests share one cluster, and each continues where the one before has left it.
+/** Each of these tests continues on the cluster that the one before has left. */
+const IN_TURN = {concurrent: false};
+
 describe.runIf(HAS_BINARIES).concurrent('three static pods on their way to 3.6', () => {
   let operator: PodOperator;
   let machines: ReturnType<typeof realPods>['machines'];
@@ -282,7 +285,7 @@ describe.runIf(HAS_BINARIES).concurrent('three static pods on their way to 3.6',
   }, 300_000);
   afterAll(() => close());
 
-  test.sequential.each([
+  test.each([
     ['a missing tool', '1', {before: 'unset -f crictl'}, 'crictl is not on the PATH'],
     [
       'a missing image',
@@ -294,13 +297,13 @@ describe.runIf(HAS_BINARIES).concurrent('three static pods on their way to 3.6',
     ['a wrong directory', '1 dir=.', {}, 'serves, but not from'],
     ["another member's machine", '1 dir=../cp2/data', {}, 'serves, but not from'],
     ['a full disk', '1', {before: "df() { printf '\\nx 9 8 1\\n'; }"}, 'the steps need'],
-  ])('after %s, step 1 stops, and so do the later steps', async (_, step, mistake, message) => {
+  ])('after %s, step 1 stops, and so do the later steps', IN_TURN, async (_, step, mistake, message) => {
     await expect(operator.run(machines[0], step, mistake)).rejects.toThrow(message);
     await expect(operator.run(machines[0], '3.2')).rejects.toThrow('STOP: the next step on cp1 is 1');
     expect(isUntouched(machines[0])).toBe(true);
   });
 
-  test.sequential('equal members pass the comparison during writes and compactions, and others do not', async () => {
+  test('equal members pass the comparison during writes and compactions, and others do not', IN_TURN, async () => {
     const [machine, other] = machines;
     // Each request of the comparison follows a write, and the first one for hashes also a compaction.
     const busy = `etcdctl() {
@@ -328,7 +331,7 @@ describe.runIf(HAS_BINARIES).concurrent('three static pods on their way to 3.6',
     expect(await operator.run(machine, '2.1')).toMatch(/^The leader is cp\d\.$/m);
   });
 
-  test.sequential('the leader is not stopped before the others', async () => {
+  test('the leader is not stopped before the others', IN_TURN, async () => {
     // A real leader could change between the question and the step.
     const leads = 'eval "real_$(declare -f field)"; field() { real_field "$(sed s/Leader/MemberID/ <<<"$1")"; }';
     await expect(operator.run(machines[0], '3.2', {before: leads})).rejects.toThrow(
@@ -337,14 +340,14 @@ describe.runIf(HAS_BINARIES).concurrent('three static pods on their way to 3.6',
     expect(isUntouched(machines[0])).toBe(true);
   });
 
-  test.sequential('a client that fails later stops no member, and shows no alarm as absent', async () => {
+  test('a client that fails later stops no member, and shows no alarm as absent', IN_TURN, async () => {
     const before = `${IMPATIENT}; etcdctl() { return 1; }; has_no_alarm || echo unknown`;
     await expect(operator.run(machines[0], '3.2', {before})).rejects.toThrow(/unknown.*No member answers.*STOP/s);
     await expect(operator.run(machines[0], '3.3')).rejects.toThrow('STOP: the next step on cp1 is 3.2');
     expect(isUntouched(machines[0])).toBe(true);
   });
 
-  test.sequential('a member is not stopped while another is down, or is missing from all=', async () => {
+  test('a member is not stopped while another is down, or is missing from all=', IN_TURN, async () => {
     const [one, other, down] = machines;
     await operator.call(down, 'stop_member');
     for (const [step, reason] of [
@@ -360,29 +363,35 @@ describe.runIf(HAS_BINARIES).concurrent('three static pods on their way to 3.6',
     await operator.call(down, 'start_changed && within health on_each healthy');
   });
 
-  test.sequential('a turn can be repeated, notices a forgotten change, and keeps the first copy of the manifest', async () => {
-    const [machine] = machines;
-    const stop = '3.2 order=any';
-    await operator.run(machine, stop);
-    await expect(operator.run(machine, '3.3')).rejects.toThrow('runs "3.5.16", not 3.6.18');
-    // All members are healthy, so only the report of this machine keeps the next one waiting.
-    await operator.call(machine, 'within health on_each healthy');
-    await expect(operator.run(machines[1], stop, {before: IMPATIENT})).rejects.toThrow('The turn of cp1 has not ended');
-    expect(await operator.run(machines[1], 'next')).toContain('Next, on the machine of cp1');
-    await operator.run(machine, stop);
-    operator.edit(machine, '3.3');
-    for (const step of [stop, '3.3', '3.3']) await operator.run(machine, step);
-    expect(readFileSync(join(machine.home, `etcd.yaml.3.5.16.${operator.id}`), 'utf8')).toContain('etcd:3.5.16-0');
-    const backup = readFileSync(join(machine.home, `backup-${operator.id}.db`));
-    await operator.call(machine, 'etcdctl put later 1');
-    await expect(operator.run(machine, '2.2')).rejects.toThrow(
-      /STOP: step 2.2 is for members that run 3.5, and .*3.6.18/,
-    );
-    await operator.call(machine, 'save_backup');
-    expect(readFileSync(join(machine.home, `backup-${operator.id}.db`)).equals(backup)).toBe(true);
-  });
+  test(
+    'a turn can be repeated, notices a forgotten change, and keeps the first copy of the manifest',
+    IN_TURN,
+    async () => {
+      const [machine] = machines;
+      const stop = '3.2 order=any';
+      await operator.run(machine, stop);
+      await expect(operator.run(machine, '3.3')).rejects.toThrow('runs "3.5.16", not 3.6.18');
+      // All members are healthy, so only the report of this machine keeps the next one waiting.
+      await operator.call(machine, 'within health on_each healthy');
+      await expect(operator.run(machines[1], stop, {before: IMPATIENT})).rejects.toThrow(
+        'The turn of cp1 has not ended',
+      );
+      expect(await operator.run(machines[1], 'next')).toContain('Next, on the machine of cp1');
+      await operator.run(machine, stop);
+      operator.edit(machine, '3.3');
+      for (const step of [stop, '3.3', '3.3']) await operator.run(machine, step);
+      expect(readFileSync(join(machine.home, `etcd.yaml.3.5.16.${operator.id}`), 'utf8')).toContain('etcd:3.5.16-0');
+      const backup = readFileSync(join(machine.home, `backup-${operator.id}.db`));
+      await operator.call(machine, 'etcdctl put later 1');
+      await expect(operator.run(machine, '2.2')).rejects.toThrow(
+        /STOP: step 2.2 is for members that run 3.5, and .*3.6.18/,
+      );
+      await operator.call(machine, 'save_backup');
+      expect(readFileSync(join(machine.home, `backup-${operator.id}.db`)).equals(backup)).toBe(true);
+    },
+  );
 
-  test.sequential('half-way, a new plan moves another member, and a third brings it back while it is down', async () => {
+  test('half-way, a new plan moves another member, and a third brings it back while it is down', IN_TURN, async () => {
     const [moved, next] = machines;
     const on = operatorFor(manifestOf(next), {way: 'on', members: ['cp2', 'cp3']});
     await expect(on.run(moved, '3.2')).rejects.toThrow('step 3.2 is only for cp2 and cp3');
@@ -402,7 +411,7 @@ describe.runIf(HAS_BINARIES).concurrent('three static pods on their way to 3.6',
     expect(next.starts.map((start) => start.split(' ')[0])).toEqual(['3.5.16', '3.6.18', '3.5.16']);
   });
 
-  test.sequential('a rollback needs to know the cluster version', async () => {
+  test('a rollback needs to know the cluster version', IN_TURN, async () => {
     const [machine] = machines;
     await expect(operator.run(machine, '4.1', {before: 'curl() { return 22; }'})).rejects.toThrow('is not known');
     expect(isParked(machine)).toBe(false);
@@ -417,7 +426,7 @@ describe.runIf(HAS_BINARIES).concurrent('three static pods on their way to 3.6',
     expect(machine.starts.at(-1)).toMatch(/^3\.5\.16/);
   });
 
-  test.sequential('a restore replaces no data while another member runs', async () => {
+  test('a restore replaces no data while another member runs', IN_TURN, async () => {
     const [machine, other] = machines;
     for (const name of ['db', 'members'].map((end) => `backup-${operator.id}.${end}`))
       copyFileSync(join(machine.home, name), join(other.home, name));
