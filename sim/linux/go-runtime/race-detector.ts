@@ -51,7 +51,14 @@ export function separateTimers(table: GoTable): Changes {
   // The timers of a bubble of testing/synctest share a context on any number of cores.
   const hasBubbles = table.named('internal/synctest.Run') !== undefined;
   if (run === undefined || hasBubbles) return {};
+  // The test for a context comes before the call that makes one. Later code has tests of the same shape.
+  const start = table.named('runtime.racegostart')?.address;
+  const call = table
+    .instructionsOf(run)
+    ?.find(({kind, target = 0}) => kind === 'call' && run.address + target === start);
+  if (call === undefined) return {};
+  const beginning = {address: run.address, bytes: table.codeOf(run).bytes.subarray(0, call.at)};
   const [code, contexts] = [layout.near(run.address, 'timerCode'), layout.near(run.address, 'timerContexts')];
-  const changes = runtime.timerContexts?.(table.codeOf(run), {code, table: contexts, count: TIMER_CONTEXTS});
+  const changes = runtime.timerContexts?.(beginning, {code, table: contexts, count: TIMER_CONTEXTS});
   return changes === undefined ? {} : {...changes, memory: [{address: contexts, length: PAGE_BYTES, content: 'zeros'}]};
 }

@@ -47,7 +47,7 @@ func insert[K comparable](m map[K]int, key K) { m[key] = 1 }
 
 func table() {
 	m := map[string]int{}
-	together(func() { insert(m, "a") }, func() { _ = m["b"] })
+	together(func() { insert(m, "a") }, func() { _, _ = m["b"] })
 }
 
 var cells [64]int
