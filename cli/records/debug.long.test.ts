@@ -209,7 +209,11 @@ describe.runIf([go, delve, current, stripped].every(Boolean))('debug', () => {
     [['model.json'], /a run of the model.*: \S+ run --plan model.json --binary BUILD --seeds 1..20\n$/],
     [['panic.json', '--member', 'm1'], /etcd has no DWARF, which Delve needs/],
     [['etcd.json', '--at', '2.2s'], /m1 is down at that time; it runs from 0.\d+s to 2.\d+s and from 2.5\d+s to/],
-    [['panic.json'], /dlv is not on the PATH; install it with/, {PATH: '/usr/bin:/bin', GOPATH: cwd, GOBIN: ''}],
+    [
+      ['panic.json'],
+      /dlv is not on the PATH; install it with/,
+      {PATH: `${dirname(process.execPath)}:/usr/bin:/bin`, GOPATH: cwd, GOBIN: ''},
+    ],
   ])('%j is refused', async (args, message, env = {}) => {
     const {code, stdout, stderr} = await debug(args, [], env);
     expect([code, stdout, stderr]).toEqual([2, '', expect.stringMatching(message)]);

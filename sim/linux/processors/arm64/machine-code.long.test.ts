@@ -8,7 +8,7 @@ import {findGo} from '../../../../base/testing/outside.ts';
 import {effectsIn} from '../../executable/effects.ts';
 import {changedFunctions} from '../../executable/go-diff.ts';
 import {tableOf} from '../../executable/go-table.ts';
-import {steadyRuntime} from '../../go-runtime/steady-runtime.ts';
+import {steadyPatches} from '../../go-runtime/steady-runtime.ts';
 import {stallPlacesOf} from '../../traps/stall-places.ts';
 
 const go = findGo();
@@ -76,12 +76,14 @@ describe.runIf(go !== undefined)('a small Go program for arm64', () => {
 
   test.each([[[]], [['-buildmode=pie']]])('with %j, each change of the runtime recognises its code', (options) => {
     const {table} = build('arm64', 'choices.go', [], ...options);
-    expect([...new Set(steadyRuntime(table, false).patches.map(({address}) => table.at(address).name))]).toEqual([
-      'runtime.rand',
-      'maps.rand',
-      'runtime.memhash64',
-      'runtime.selectgo',
-      'runtime.(*gcControllerState).init',
-    ]);
+    const functionsOf = (patches) => [...new Set(patches.flatMap(({address}) => table.at(address)?.name ?? []))];
+    const parts = Object.entries(steadyPatches(table, false)).map(([part, patches]) => [part, functionsOf(patches)]);
+    expect(Object.fromEntries(parts)).toEqual({
+      rand: ['runtime.rand'],
+      maps: ['maps.rand'],
+      pointers: expect.arrayContaining(['maps.memHash64AES', 'maps.memHash32AES', 'maps.memHashAES']),
+      select: ['runtime.selectgo'],
+      heap: ['runtime.(*gcControllerState).init'],
+    });
   });
 });
