@@ -53,7 +53,7 @@ jobs:
       - uses: actions/setup-go@v6
         if: contains(steps.tools.outputs.names, 'golang-go')
         with:
-          go-version-file: .ci/etcd/3.7.5/go.mod
+          go-version-file: docs/examples/programs/go.mod
           cache-dependency-path: "**/go.sum"
       - uses: mamba-org/setup-micromamba@v2
         if: matrix.stage == 'services'
