@@ -118,6 +118,14 @@ test('no package requires a newer Node than this one, so npm prints no warning f
   expect(refused.map(([path, {engines}]) => `${path}: ${engines?.['node']}`)).toEqual([]);
 });
 
+test.each(['pg', 'pg-boss'])('%s is optional, because only a queue needs it', (name) => {
+  const {dependencies = {}, optionalDependencies = {}}: Package = readJson('package.json');
+  expect([dependencies[name], optionalDependencies[name]]).toEqual([
+    undefined,
+    packages[`node_modules/${name}`].version,
+  ]);
+});
+
 test('no package needs an install script: a download or a compiler may be missing where npm runs', () => {
   const {allowScripts = {}}: Package = readJson('package.json');
   const scripted = entries.filter(([, {hasInstallScript}]) => hasInstallScript === true);

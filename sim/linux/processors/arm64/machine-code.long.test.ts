@@ -76,12 +76,12 @@ describe.runIf(go !== undefined)('a small Go program for arm64', () => {
 
   test.each([[[]], [['-buildmode=pie']]])('with %j, each change of the runtime recognises its code', (options) => {
     const {table} = build('arm64', 'choices.go', [], ...options);
-    const functionsOf = (patches) => [...new Set(patches.flatMap(({address}) => table.at(address)?.name ?? []))];
+    const functionsOf = (patches) => [...new Set(patches.map(({address}) => table.at(address)?.name ?? 'data'))];
     const parts = Object.entries(steadyPatches(table, false)).map(([part, patches]) => [part, functionsOf(patches)]);
     expect(Object.fromEntries(parts)).toEqual({
       rand: ['runtime.rand'],
       maps: ['maps.rand'],
-      pointers: expect.arrayContaining(['maps.memHash64AES', 'maps.memHash32AES', 'maps.memHashAES']),
+      pointers: ['data', 'maps.AlgInit', 'maps.memHash64AES', 'maps.memHash32AES', 'maps.memHashAES'],
       select: ['runtime.selectgo'],
       heap: ['runtime.(*gcControllerState).init'],
     });
