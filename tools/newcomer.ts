@@ -194,6 +194,7 @@ async function tryNights(folder: string): Promise<boolean> {
 }
 
 await runTool('newcomer', async () => {
+  // It has no options, so this refuses every argument.
   parseArgs({options: {}});
   const steps = stepsOf(manualPages());
   const folder = mkdtempSync(join(tmpdir(), 'etcdsim-newcomer-'));

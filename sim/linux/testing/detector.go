@@ -45,6 +45,7 @@ func counter() {
 
 func insert[K comparable](m map[K]int, key K) { m[key] = 1 }
 
+// The read has two results, because Go 1.27 leaves the reading function out of its report for a read with one.
 func table() {
 	m := map[string]int{}
 	together(func() { insert(m, "a") }, func() { _, _ = m["b"] })
