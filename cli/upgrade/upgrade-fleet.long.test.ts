@@ -228,26 +228,32 @@ test('each member is judged with its own settings, in any order of the files', (
   );
 }, 300_000);
 
-test('the gate of 0.8.0 gives the same table, and its page has all that its texts warn of', () => {
-  const archive = join(import.meta.dirname, '../testing/stored/0.8.0/gate.tar.gz');
-  const folder = mkdtempSync(join(cwd, 'stored-'));
-  expect(spawnSync('tar', ['-xzf', archive, '-C', folder]).status).toBe(0);
-  const input = readFileSync(join(folder, 'fleet.yaml'), 'utf8');
-  const words = ['--config', '-', '--to', '3.6.18', '--accept', 'team-a/store:17009', '--out', 'now'];
-  const {status, stdout} = run(words, input, join(folder, 'gate-cache'));
-  expect([status, stdout.split('\n')[0]]).toEqual([
-    0,
-    'PASSED  3 clusters: 1 accepted, 1 with no problem found, 1 up to date',
-  ]);
-  expect(stdout).not.toContain('cache');
-  const tableOf = (text) =>
-    JSON.parse(text).clusters.map(({name, from, to, result, items}) => ({name, from, to, result, items}));
-  expect(tableOf(fileAt('now/upgrade.json'))).toEqual(tableOf(readFileSync(join(folder, 'gate/upgrade.json'), 'utf8')));
+test.each(['0.8.0', '0.9.0'])(
+  'the gate of %s gives the same table, and its page has all its warnings',
+  (version) => {
+    const archive = join(import.meta.dirname, `../testing/stored/${version}/gate.tar.gz`);
+    const folder = mkdtempSync(join(cwd, 'stored-'));
+    expect(spawnSync('tar', ['-xzf', archive, '-C', folder]).status).toBe(0);
+    const input = readFileSync(join(folder, 'fleet.yaml'), 'utf8');
+    const words = ['--config', '-', '--to', '3.6.18', '--accept', 'team-a/store:17009', '--out', 'now'];
+    const {status, stdout} = run(words, input, join(folder, 'gate-cache'));
+    expect([status, stdout.split('\n')[0]]).toEqual([
+      0,
+      'PASSED  3 clusters: 1 accepted, 1 with no problem found, 1 up to date',
+    ]);
+    expect(stdout).not.toContain('cache');
+    const tableOf = (text) =>
+      JSON.parse(text).clusters.map(({name, from, to, result, items}) => ({name, from, to, result, items}));
+    expect(tableOf(fileAt('now/upgrade.json'))).toEqual(
+      tableOf(readFileSync(join(folder, 'gate/upgrade.json'), 'utf8')),
+    );
 
-  const page = fileAt('now/upgrade.html');
-  const warnings = ['3.4.20 → 3.5.37 → 3.6.18', 'can end in an empty database', 'connections with TLS', 'Known bug'];
-  for (const text of warnings) expect(page).toContain(text);
-  const [, script] = /`bash (\S+) 1 \S+`/.exec(page);
-  expect(fileAt(`now/${script}`)).toContain('team-a');
-  expect(page).not.toContain('Was it older?');
-}, 300_000);
+    const page = fileAt('now/upgrade.html');
+    const warnings = ['3.4.20 → 3.5.37 → 3.6.18', 'can end in an empty database', 'connections with TLS', 'Known bug'];
+    for (const text of warnings) expect(page).toContain(text);
+    const [, script] = /`bash (\S+) 1 \S+`/.exec(page);
+    expect(fileAt(`now/${script}`)).toContain('team-a');
+    expect(page).not.toContain('Was it older?');
+  },
+  300_000,
+);
