@@ -49,7 +49,7 @@ export default defineConfig({
     provide: {propertySeed},
     // Node loads the code itself, as for a user. Through Vite each use of an import is a call, and runs take much longer.
     experimental: {viteModuleRunner: false},
-    // Tests compare the text of commands. Where CI is set, as on most CI servers, commands would colour it.
+    // Tests compare the text of commands, which a terminal or FORCE_COLOR would colour.
     // On a busy machine, they would print their progress.
     // Each worker of vitest has one core: a second thread of a command would only load and compile the code again. Tests of threads pass --jobs.
     // No test may download from the internet, so the mirror is a closed port, and no proxy stands before it.

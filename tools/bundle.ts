@@ -23,17 +23,24 @@ export const PROGRAMS: Readonly<Record<string, string>> = {
 const ENTRY = '\0entry';
 const OUTSIDE = '\0outside:';
 
-/** Node's modules and the dependencies of package.json stay outside. Packages among its devDependencies become part of the bundle. */
+/** `import('name')` and `createRequire(…)('name')`. The bundler follows neither, so they look in the user's node_modules. */
+const LOADED_LATER = /(?:(?<!typeof )\bimport|\bcreateRequire\([^()]*\))\(\s*'([^.'][^']*)'/g;
+
+/**
+ * Node's modules and the dependencies of package.json stay outside. Packages among its devDependencies become part of the bundle.
+ * A checkout has those in its node_modules too, so only this build can notice that users would lack one.
+ */
 function bundling(programs: typeof PROGRAMS): Plugin {
   const {dependencies, optionalDependencies} = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
   const installed = Object.keys({...dependencies, ...optionalDependencies});
+  const usersHave = (id: string): boolean => isBuiltin(id) || installed.some((name) => `${id}/`.startsWith(`${name}/`));
   return {
     name: 'bundling',
     resolveId(id, importer) {
       if (id === ENTRY) return id;
       if (importer?.startsWith(OUTSIDE) === true) return {id, external: true};
       // Through a module of its own, because rolldown would require all external ones at the start.
-      return isBuiltin(id) || installed.some((name) => `${id}/`.startsWith(`${name}/`)) ? `${OUTSIDE}${id}.cjs` : null;
+      return usersHave(id) ? `${OUTSIDE}${id}.cjs` : null;
     },
     load(id) {
       if (id.startsWith(OUTSIDE)) return `module.exports = require('${id.slice(OUTSIDE.length, -'.cjs'.length)}');`;
@@ -42,9 +49,13 @@ function bundling(programs: typeof PROGRAMS): Plugin {
         .map(([name, path]) => `exports[${JSON.stringify(name)}] = () => require(${JSON.stringify(path)});`)
         .join('\n');
     },
-    // Code from V8's cache cannot use import(), so bin/load-bundle.js lends its own.
-    transform: (code, id) =>
-      id.endsWith('.ts') ? code.replace(/(?<!typeof )\bimport\((?!\s*'\.)/g, 'importOutside(') : null,
+    transform(code, id) {
+      if (!id.endsWith('.ts')) return null;
+      for (const [, name = ''] of code.matchAll(LOADED_LATER))
+        if (!usersHave(name)) this.error(`${id} loads ${name}, which users do not get; add it to "dependencies"`);
+      // Code from V8's cache cannot use import(), so bin/load-bundle.js lends its own.
+      return code.replace(/(?<!typeof )\bimport\((?!\s*'\.)/g, 'importOutside(');
+    },
   };
 }
 
@@ -61,6 +72,8 @@ export async function bundle(programs: typeof PROGRAMS, ...plugins: Plugin[]): P
     platform: 'node',
     plugins: [...plugins, bundling(programs)],
     transform: {target: 'node26'},
+    // Otherwise a package that is not even in the checkout would be left to the user.
+    onLog: (level, log, handle) => handle(log.code === 'UNRESOLVED_IMPORT' ? 'error' : level, log),
   });
   const {output} = await build.generate({
     format: 'cjs',

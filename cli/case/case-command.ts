@@ -1,6 +1,6 @@
 // cli/case/case-command.ts: `etcdsim bisect my.case.ts`: in which releases a case fails. `etcdsim run` runs cases like scenarios.
 
-import pc from 'picocolors';
+import {styleText} from 'node:util';
 import {printable} from '../../base/printable.ts';
 import {conclude} from '../../history/conclusion.ts';
 import {type LeftOut, leftOutLines} from '../../history/left-out.ts';
@@ -123,8 +123,8 @@ function noteOn(
     ...(isOther && releases.every(isBroken) ? [] : [`brokenIn says ${spelledOut(brokenIn)}`]),
     ...(isOther && releases.some(isBroken) ? [`another failure than brokenAs: ${printable(String(brokenAs))}`] : []),
   ].join('; ');
-  if (notSimulated === undefined) return isAnnounced ? '' : pc.red(`   <- ${said}`);
+  if (notSimulated === undefined) return isAnnounced ? '' : styleText('red', `   <- ${said}`);
   return isAnnounced
-    ? pc.red(`   <- as ${said}: remove these releases from notSimulated`)
-    : pc.yellow(`   <- not simulated correctly, ${said}: ${notSimulated}`);
+    ? styleText('red', `   <- as ${said}: remove these releases from notSimulated`)
+    : styleText('yellow', `   <- not simulated correctly, ${said}: ${notSimulated}`);
 }

@@ -1,7 +1,7 @@
 // cli/pull-request/pull-request-output.ts: the result of `etcdsim pull-request` if it needs no campaign, in each place where a campaign reports.
 import {appendFileSync} from 'node:fs';
 import {join} from 'node:path';
-import pc from 'picocolors';
+import {styleText} from 'node:util';
 import {reasonOf} from '../../base/host/file-failure.ts';
 import {writeText} from '../../base/host/files.ts';
 import type {CiJob} from '../../commands/pull-request/ci-job.ts';
@@ -35,7 +35,7 @@ export function reportNothingToTest(
   const {untested} = conclusion;
   const [outcome, word] = untested === undefined ? ['passed', 'SKIPPED'] : ['undecided', OUTCOME_WORDS.undecided];
   const text = `${untested ?? `There is nothing to test, because ${reason}`}.`;
-  console.log(isJson ? JSON.stringify({outcome, nothingToTest: reason}) : `${pc.yellow(word)}  ${text}`);
+  console.log(isJson ? JSON.stringify({outcome, nothingToTest: reason}) : `${styleText('yellow', word)}  ${text}`);
   if (artifacts !== undefined) writeText(join(artifacts, PROW_JUNIT), skippedJunitXml(text));
   const summary = process.env['GITHUB_STEP_SUMMARY'];
   try {

@@ -1,6 +1,6 @@
 // cli/run/print-run.ts: the text output of a run and of a campaign.
 
-import pc from 'picocolors';
+import {styleText} from 'node:util';
 import {must} from '../../base/assert.ts';
 import {isCasePath, listedName} from '../../base/case-path.ts';
 import {printable} from '../../base/printable.ts';
@@ -34,17 +34,22 @@ const FAILURES_SHOWN = 10;
 /** Faults without effect that are printed; a long run has many. */
 const IDLE_FAULTS_SHOWN = 5;
 
-const COLOURS = {ok: pc.green, violation: pc.red, error: pc.magenta, unknown: pc.yellow} as const;
+const COLOURS = {ok: 'green', violation: 'red', error: 'magenta', unknown: 'yellow'} as const;
 
 const seconds = (us: number): string => `${(us / 1_000_000).toFixed(1)} s`;
 
-const verdictText = (verdict: VerdictKind): string => COLOURS[verdict](verdict);
+const verdictText = (verdict: VerdictKind): string => styleText(COLOURS[verdict], verdict);
 
 const OUTPUT_LINES_SHOWN = 10;
 const LINE_LENGTH_MAX = 300;
 
-export const warningLine = ({rule, message}: {readonly rule?: string | undefined; readonly message: string}): string =>
-  `${pc.yellow('warning')} ${pc.bold(rule)}: ${message}.`;
+export const warningLine = ({
+  rule = '',
+  message,
+}: {
+  readonly rule?: string | undefined;
+  readonly message: string;
+}): string => `${styleText('yellow', 'warning')} ${styleText('bold', rule)}: ${message}.`;
 
 /** What the user's program has printed last. */
 export function outputLines(output = ''): string[] {
@@ -103,12 +108,12 @@ export function runLines(result: JobResult, job: RunJob, saved: SavedRun | undef
   for (const {check, message, atUs, source, excuse} of result.findings.slice(0, FAILURES_SHOWN)) {
     // The code frame above already shows the failure, but not the reason for the verdict `unknown`.
     if (source !== undefined && excuse === undefined && result.failureLines?.length) continue;
-    lines.push(`${pc.bold(check)}${atUs === undefined ? '' : ` at ${seconds(atUs)}`}: ${message}`);
+    lines.push(`${styleText('bold', check)}${atUs === undefined ? '' : ` at ${seconds(atUs)}`}: ${message}`);
   }
   if (result.findings.length > FAILURES_SHOWN)
     lines.push(`… and ${result.findings.length - FAILURES_SHOWN} more findings`);
   for (const {message, atUs = 0} of (result.differences ?? []).slice(0, FAILURES_SHOWN))
-    lines.push(`${pc.bold('difference')} at ${seconds(atUs)}: ${message}`);
+    lines.push(`${styleText('bold', 'difference')} at ${seconds(atUs)}: ${message}`);
   lines.push(...(result.warnings ?? []).map(warningLine), ...(isExplained ? [] : outputLines(result.programOutput)));
   lines.push(...(result.notes ?? []));
   const idle = result.idleFaults ?? [];
@@ -194,7 +199,7 @@ export function campaignLines(tally: Tally, end: RunsEnd, options: TableOptions)
   );
   if (page !== undefined) lines.push(`page ${page}`);
   const mismatches = tally.total('mismatchCount');
-  if (mismatches > 0) lines.push(pc.red(`${counted(mismatches, 'digest')} differed in the second run`));
+  if (mismatches > 0) lines.push(styleText('red', `${counted(mismatches, 'digest')} differed in the second run`));
   const listed = tally.failures.filter(({line}) => !isExplained || line.verdict !== 'violation');
   const shown = listed.slice(0, FAILURES_SHOWN);
   for (const failure of shown) lines.push('', ...failedRunLines(failure));
@@ -315,7 +320,7 @@ function failedRunLines(failure: FailedRun): string[] {
   const {scenario, seed, finding, saved} = failure;
   const {verdict, releases = [], reproduce = ''} = failure.line;
   if (verdict === 'error') return [errorLine({...failure, message: finding.message}, reproduce)];
-  const lines = [`${listedName(scenario)} seed ${seed}: ${pc.bold(finding.check)}: ${finding.message}`];
+  const lines = [`${listedName(scenario)} seed ${seed}: ${styleText('bold', finding.check)}: ${finding.message}`];
   if (releases.length > 0) lines.push(`  etcd       ${releases.join(', ')}`);
   if (saved?.page !== undefined) lines.push(`  page       ${saved.page}`);
   return [...lines, `  reproduce: ${reproduce}`];

@@ -1,6 +1,6 @@
 // cli/serve/serve-output.ts: what `etcdsim serve` prints, and its exit code.
 
-import pc from 'picocolors';
+import {styleText} from 'node:util';
 import {printable} from '../../base/printable.ts';
 import type {ServedEvent, ServedRun} from '../../commands/serve/api.ts';
 import type {Chaos, ChaosPlan} from '../../commands/serve/control/chaos.ts';
@@ -125,7 +125,7 @@ export class ServeOutput {
   readonly line = (text: string): void => (this.isJson || this.hasCommand ? console.error(text) : console.log(text));
 
   event(atUs: number, text: string): void {
-    this.line(`${pc.dim(`${this.hasCommand ? 'etcdsim ' : ''}${seconds(atUs).padStart(7)}`)}  ${text}`);
+    this.line(`${styleText('dim', `${this.hasCommand ? 'etcdsim ' : ''}${seconds(atUs).padStart(7)}`)}  ${text}`);
   }
 
   served(event: ServedEvent): void {
@@ -167,7 +167,7 @@ function eventText(event: ServedEvent): string {
         ? `${event.member} exited: ${printable(event.message ?? '')}`
         : `${event.member} is down`;
     case 'warning':
-      return pc.yellow(event.message);
+      return styleText('yellow', event.message);
     case 'failure':
       // The command ends with the message itself.
       if (event.isOfInput === true) return 'the cluster cannot continue';
@@ -185,7 +185,8 @@ function resultLines(ending: Ending): string[] {
   const lines = [`${verdict}, ${counted(run.operationCount, 'operation')} in ${seconds(run.virtualUs)}${faults}`];
   if (verdict === 'ok') lines.push(...coverageLines(run.leftOut as readonly LeftOut[]));
   lines.push(`digest ${run.digest}`);
-  for (const {check, message} of findings.slice(0, FINDINGS_SHOWN)) lines.push(`${pc.bold(check)}: ${message}`);
+  for (const {check, message} of findings.slice(0, FINDINGS_SHOWN))
+    lines.push(`${styleText('bold', check)}: ${message}`);
   if (findings.length > FINDINGS_SHOWN) lines.push(`… and ${findings.length - FINDINGS_SHOWN} more findings`);
   lines.push(...run.warnings.map(warningLine), ...run.notes.map(withProgramName));
   if (chaos?.steps === 'running') lines.push('The steps of the scenario had not ended.');
@@ -233,6 +234,11 @@ function lastLineOf(ending: Ending): string {
   sentences.push(isUnchecked ? 'etcd was not checked (--no-check).' : ofEtcd);
   const code = exitCodeOfEnding(ending);
   if (code === EXIT_OK && (isUnchecked || untested !== undefined)) return sentences.join(' ');
-  const word = code === EXIT_VIOLATION ? pc.red('FAILED') : code === 0 ? pc.green('PASSED') : pc.yellow('NO RESULT');
+  const word =
+    code === EXIT_VIOLATION
+      ? styleText('red', 'FAILED')
+      : code === 0
+        ? styleText('green', 'PASSED')
+        : styleText('yellow', 'NO RESULT');
   return `${word}  ${sentences.join(' ')}`;
 }
