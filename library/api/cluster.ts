@@ -77,7 +77,7 @@ export interface Cluster {
    * Waits until a member is in this state, and returns it in that moment: `await (await cluster.reached('snapshot-received')).kill()`. Call it before
    * the step that leads there. `on`: only this member. Default limit: 60 s. Not in real time.
    */
-  reached(state: AwaitedState, options?: {readonly on?: Member; readonly within?: Duration}): Promise<Member>;
+  reached(state: AwaitedState, options?: {readonly on?: Member | string; readonly within?: Duration}): Promise<Member>;
   /** Starts random clients next to the steps of the case. Their operations are checked, too. */
   traffic(options?: TrafficOptions): Traffic;
   /** Starts random faults next to the steps of the case. */
@@ -117,14 +117,14 @@ export interface AnotherOptions {
 
 export interface LeaderOptions {
   /** Waits until another member than this one leads. */
-  readonly not?: Member;
+  readonly not?: Member | string;
   /** Default: 60 s. */
   readonly within?: Duration;
 }
 
 export interface ClientOptions {
-  /** The endpoints. Default: the current members of the cluster. */
-  readonly members?: readonly Member[];
+  /** The endpoints: members or their names. Default: the current members of the cluster. */
+  readonly members?: readonly (Member | string)[];
   /** Name of the user. */
   readonly name?: string;
   readonly password?: string;
@@ -150,7 +150,7 @@ export interface AddMemberOptions extends StartOptions {
   /** Add it as a learner; from 3.4. */
   readonly learner?: boolean;
   /** The member that receives MemberAdd. */
-  readonly through?: Member;
+  readonly through?: Member | string;
 }
 
 export interface RestoreBackupOptions {

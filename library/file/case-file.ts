@@ -441,8 +441,7 @@ function stepProblems(one: unknown, place: string): string[] {
   }
   const args = Object.hasOwn(VERBS, verb) ? VERBS[verb] : undefined;
   if (args === undefined) return [`${place}: there is no verb '${printable(verb)}'; ${adviceForVerb(verb)}`];
-  const schema = STEPS.get(verb) ?? z.strictObject({[verb]: args, ...MODIFIERS});
-  STEPS.set(verb, schema);
+  const schema = STEPS.getOrInsertComputed(verb, () => z.strictObject({[verb]: args, ...MODIFIERS}));
   return mistakesIn(schema, one, place);
 }
 

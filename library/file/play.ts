@@ -204,8 +204,7 @@ class Player {
     begin: (source: unknown) => Promise<unknown>,
     timeout: Duration | undefined,
   ): Promise<unknown> {
-    const open = this.waits.get(source) ?? new Map<string, Promise<unknown>>();
-    this.waits.set(source, open);
+    const open = this.waits.getOrInsertComputed(source, () => new Map<string, Promise<unknown>>());
     const waited = open.get(verb) ?? begin(source);
     open.delete(verb);
     if (timeout === undefined) return waited;

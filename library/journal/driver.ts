@@ -272,8 +272,7 @@ export class Driver {
     },
     'cancel-keep-alive': ({id}) => this.keepAlives[id]?.(),
     recipe: ({client, id, recipe, timeoutUs}) => {
-      const held = this.recipes.get(id) ?? new HeldRecipe();
-      this.recipes.set(id, held);
+      const held = this.recipes.getOrInsertComputed(id, () => new HeldRecipe());
       return this.client(client).run(recipe.step, (parts, env) => held.run(parts, env, recipe, timeoutUs));
     },
     'start-traffic': ({spec}) => {

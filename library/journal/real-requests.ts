@@ -109,8 +109,7 @@ export function inputsOf(requests: readonly RealRequest[]): Omit<JournalEntry, '
   return requests.flatMap(({atUs, member, login, input}) => {
     const name = JSON.stringify([member, login]);
     const isNew = !clients.has(name);
-    const client = clients.get(name) ?? clients.size;
-    clients.set(name, client);
+    const client = clients.getOrInsertComputed(name, () => clients.size);
     const open: Input = {
       do: 'open-client',
       options: {endpoints: [clientAddress(member)], requestTimeoutUs: TIMEOUT_US, ...login},

@@ -23,7 +23,7 @@ import type * as api from '../api/cluster.ts';
 import type {Duration} from '../api/duration.ts';
 import type {FaultSpec} from '../api/faults.ts';
 import type {ExecOptions} from '../api/go-process.ts';
-import type {DataCopy, Flags, Snapshot, StartOptions} from '../api/member.ts';
+import type {DataCopy, Flags, Snapshot} from '../api/member.ts';
 import {releaseInCase} from '../file/release-range.ts';
 import {type DrivenStage, Driver} from '../journal/driver.ts';
 import type {Releases} from '../journal/inputs.ts';
@@ -40,7 +40,7 @@ import {OpenChecks} from './forgotten-await.ts';
 import {GoProcess} from './go-process.ts';
 import {awaited, carryOut, handsOf} from './hands.ts';
 import {checkBump, Member, START_OPTIONS} from './member.ts';
-import {checkNames} from './names.ts';
+import {checkNames, nameOfMember} from './names.ts';
 import type {ProgramBody} from './program.ts';
 import {Program} from './program.ts';
 import {atRandomTimes} from './random-times.ts';
@@ -168,7 +168,8 @@ export class Cluster implements api.Cluster {
 
   client(options: api.ClientOptions = {}): Client {
     const {members = this.members, requireLeader} = options;
-    const endpoints = members.map(({name}) => clientAddress(name));
+    if (!Array.isArray(members)) throw new InputError('client: members: takes a list');
+    const endpoints = members.map((one) => clientAddress(nameOfMember(one, this.named, 'client: members')));
     const connection = connectionOf(options, endpoints, this.port.engine);
     return openClient(this.driver, connection, requireLeader === undefined ? {} : {requireLeader});
   }
@@ -352,7 +353,8 @@ export class Cluster implements api.Cluster {
   /** The leader, as the members themselves report it. Waits until there is one. */
   async leader({not, within = WITHIN, ...rest}: api.LeaderOptions = {}): Promise<Member> {
     checkNames(rest, ['not', 'within'], 'leader');
-    const members = this.members.filter((member) => member !== not).map(({name}) => name);
+    const unwanted = not === undefined ? undefined : nameOfMember(not, this.named, 'leader: not');
+    const members = this.members.map(({name}) => name).filter((name) => name !== unwanted);
     const withinUs = toUs(within, 'within');
     return this.member(await this.driver.perform({do: 'find-leader', members, withinUs}));
   }
@@ -383,14 +385,12 @@ export class Cluster implements api.Cluster {
   }
 
   /** MemberAdd, then a start that joins the running cluster. Resolves when the member serves clients. */
-  async addMember(
-    name: string,
-    {learner = false, through, ...options}: StartOptions & {readonly learner?: boolean; readonly through?: Member} = {},
-  ): Promise<Member> {
+  async addMember(name: string, {learner = false, through, ...options}: api.AddMemberOptions = {}): Promise<Member> {
     const member = this.member(name);
     checkNames(options, [...START_OPTIONS, 'learner', 'through'], 'addMember');
+    const asked = through === undefined ? undefined : nameOfMember(through, this.named, 'addMember: through');
     if (learner) this.checkLearners();
-    const others = await this.announce(member, {learner, through: through?.name});
+    const others = await this.announce(member, {learner, through: asked});
     const initialCluster = [...others, {name: String(options.flags?.['name'] ?? name), peerUrl: member.peerUrl}];
     await member.start({initialCluster, initialClusterState: 'existing', ...options});
     return member;

@@ -93,6 +93,26 @@ test.each([
   await expect(simulate({[name]: 3}, async () => undefined)).rejects.toThrow(`no option '${name}'${advice}`);
 });
 
+test('an option that takes a member also takes its name', async () => {
+  await simulate(async ({cluster}) => {
+    const {name} = await cluster.leader();
+    await expect(cluster.leader({not: name, within: '1s'})).rejects.toThrow();
+    await cluster.addMember('m4', {through: 'm2', learner: true});
+    await cluster.member('m2').kill();
+    await cluster.client({members: ['m1']}).put('a', '1');
+    await expect(cluster.client({members: ['m2'], timeout: '1s'}).get('a')).rejects.toThrow();
+  });
+});
+
+test.each([
+  [(cluster) => cluster.client({members: ['m9']}), "client: members: there is no member 'm9'"],
+  [(cluster) => cluster.client({members: 'm1'}), 'client: members: takes a list'],
+  [(cluster) => cluster.client({members: [1]}), 'client: members: takes a member or its name'],
+  [(cluster) => cluster.leader({not: cluster.leader()}), 'leader: not: this is a promise of a member; add await'],
+])('what is no member is refused: %#', async (use, message) => {
+  await expect(simulate(ONE, async ({cluster}) => void (await use(cluster)))).rejects.toThrow(message);
+});
+
 const yamlWith = (step: string): string => `title: t\ncluster: {members: 1}\nsteps:\n  - put: {key: a}\n  - ${step}\n`;
 
 test.each([

@@ -99,9 +99,7 @@ export class Member implements api.Member, ListedMember {
   /** A client of this endpoint only. */
   get client(): Client {
     const program = currentProgram();
-    const client = this.ownClients.get(program) ?? this.cluster.client({members: [this]});
-    this.ownClients.set(program, client);
-    return client;
+    return this.ownClients.getOrInsertComputed(program, () => this.cluster.client({members: [this]}));
   }
 
   get state(): MemberState {

@@ -24,3 +24,12 @@ export function checkFields(given: object, received: object, place: string): voi
     }
   }
 }
+
+/** For an option that takes a member or its name. `named`: the members that the case has. Throws InputError. */
+export function nameOfMember(given: unknown, named: readonly string[], place: string): string {
+  const name: unknown = typeof given === 'string' ? given : Object(given).name;
+  if (given instanceof Promise) throw new InputError(`${place}: this is a promise of a member; add await`);
+  if (typeof name !== 'string') throw new InputError(`${place}: takes a member or its name`);
+  checkName(name, named, `${place}: there is no member`);
+  return name;
+}

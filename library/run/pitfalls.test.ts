@@ -15,6 +15,9 @@ describe('clocks, timers and random numbers inside a case are virtual', () => {
   const clocks = () => [
     Date.now(),
     Date.parse(new Date().toISOString()),
+    Temporal.Now.instant().epochMilliseconds,
+    Temporal.Now.zonedDateTimeISO('Asia/Tokyo').epochMilliseconds,
+    Temporal.Now.plainDateTimeISO('UTC').toZonedDateTime('UTC').epochMilliseconds,
     performance.now(),
     Number(process.hrtime.bigint() / 1_000_000n),
   ];
@@ -51,7 +54,7 @@ describe('clocks, timers and random numbers inside a case are virtual', () => {
       () => new Promise((done) => AbortSignal.timeout(3_600_000).addEventListener('abort', done)),
     ],
   ])('%s', async (_name, code) => {
-    expect(await clocksOf(code)).toEqual([3_600, 3_600, 3_600, 3_600]);
+    expect(await clocksOf(code)).toEqual(clocks().map(() => 3_600));
   });
 
   test('random numbers depend on the seed alone', async () => {
@@ -73,11 +76,11 @@ describe('clocks, timers and random numbers inside a case are virtual', () => {
     try {
       if (moment === 'before') vi.useFakeTimers();
       else await run(async () => void vi.useFakeTimers());
-      expect(await hour()).toEqual([3_600, 3_600, 3_600, 3_600]);
+      expect(await hour()).toEqual(clocks().map(() => 3_600));
     } finally {
       vi.useRealTimers();
     }
-    expect(await hour()).toEqual([3_600, 3_600, 3_600, 3_600]);
+    expect(await hour()).toEqual(clocks().map(() => 3_600));
     await new Promise((done) => setTimeout(done, 1));
     clearTimeout(setTimeout(() => undefined, 1));
   });

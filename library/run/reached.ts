@@ -6,7 +6,7 @@ import {offers} from '../../history/engine.ts';
 import type {AwaitedState, Cluster} from '../api/cluster.ts';
 import {toUs} from './duration.ts';
 import {NeedsSimulation} from './errors.ts';
-import {checkName, checkNames} from './names.ts';
+import {checkName, checkNames, nameOfMember} from './names.ts';
 import {WaitedInVain} from './step-failed.ts';
 import type {Stage} from './time.ts';
 
@@ -26,13 +26,14 @@ export async function firstToReach(
         : 'reached needs the simulation, with the model seen from inside',
     );
   const withinUs = toUs(within, 'within');
+  const wanted = on === undefined ? undefined : nameOfMember(on, cluster.named, 'reached: on');
   let found: string | undefined;
   const look = (name: string): void => {
-    if (on === undefined ? cluster.named.includes(name) : on.name === name) found = name;
+    if (wanted === undefined ? cluster.named.includes(name) : wanted === name) found = name;
     else states.once(state, look);
   };
   states.once(state, look);
   await cluster.time.until(() => found !== undefined, withinUs);
   if (found !== undefined) return found;
-  throw new WaitedInVain(`the state '${state}' was not reached${on ? ` on ${on.name}` : ''} within ${within}`);
+  throw new WaitedInVain(`the state '${state}' was not reached${wanted ? ` on ${wanted}` : ''} within ${within}`);
 }

@@ -144,6 +144,20 @@ const hrtime = (time: VirtualTime, [seconds, nanos]: readonly [number, number] =
   return [Math.floor(passed / 1e9), passed % 1e9];
 };
 
+const instant = (time: VirtualTime): Temporal.Instant =>
+  new Temporal.Instant(BigInt(EPOCH_MS * 1000 + time.nowUs()) * 1000n);
+
+const zoned = (time: VirtualTime, zone: Temporal.TimeZoneLike = Temporal.Now.timeZoneId()): Temporal.ZonedDateTime =>
+  instant(time).toZonedDateTimeISO(zone);
+
+const TEMPORAL_NOW: VirtualFunctions = {
+  instant,
+  zonedDateTimeISO: zoned,
+  plainDateTimeISO: (time, zone?: Temporal.TimeZoneLike) => zoned(time, zone).toPlainDateTime(),
+  plainDateISO: (time, zone?: Temporal.TimeZoneLike) => zoned(time, zone).toPlainDate(),
+  plainTimeISO: (time, zone?: Temporal.TimeZoneLike) => zoned(time, zone).toPlainTime(),
+};
+
 /** Does nothing if everything is in place. Fake timers of a test runner put the real functions back when they end. */
 function install(): void {
   replace(globalThis, TIMERS);
@@ -167,6 +181,8 @@ function install(): void {
   replace(performance, {now: (time) => time.nowUs() / 1000});
   replace(process.hrtime, {bigint: (time) => BigInt(time.nowUs()) * 1000n});
   replace(process, {hrtime});
+  // Node can be built without it, and the contexts of some test runners lack it.
+  if ('Temporal' in globalThis) replace(Temporal.Now, TEMPORAL_NOW);
   for (const [owner, functions] of randomFunctions()) replace(owner, functions);
   if (!ours.has(Date)) installDate();
   installForVitest();
