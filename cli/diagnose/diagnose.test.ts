@@ -66,6 +66,7 @@ const inColour = (line) => JSON.stringify(JSON.parse(line), undefined, 2).replac
 test.each([
   ...[40, 47, 61, 80].map((width) => [`cut at column ${width}`, cutAt(width)]),
   ['wrapped at words', LOG.replace(/(.{30,}?) /g, '$1\n')],
+  ['with CR as its line end', LOG.replaceAll('\n', '\r')],
   ['with no-break spaces', LOG.replaceAll(' ', '\u00a0')],
   ['with typographic quotes', LOG.replace(/"([^"]*)"/g, '“$1”')],
   ['through jq -C', eachLine(inColour)],

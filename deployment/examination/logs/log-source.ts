@@ -1,8 +1,9 @@
-// deployment/examination/logs/log-source.ts: the bytes of a log as a stream, unpacked and as UTF-8.
+// deployment/examination/logs/log-source.ts: the bytes of a log as a stream, unpacked, as UTF-8, and with \n as the end of each line.
 import {createReadStream} from 'node:fs';
 import {pipeline} from 'node:stream';
 import {constants, createGunzip} from 'node:zlib';
 import {getBOMEncoding} from '@exodus/bytes/encoding-lite.js';
+import {lineEndUnifier} from '../../../base/decode-text.ts';
 import {reasonOf} from '../../../base/host/file-failure.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {type FileFormat, formatOfHead} from '../../files/file-format.ts';
@@ -75,10 +76,20 @@ async function* decoded(chunks: ReturnType<LogSource['open']>, name: string): As
   else throw new InputError(`${name}: is neither text nor gzip; unpack it, or pipe in what \`journalctl\` prints`);
 }
 
+async function* withNewlines(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  const unified = lineEndUnifier();
+  let hasReturns = false;
+  for await (const chunk of chunks) {
+    // Most logs have none, and can be gigabytes long.
+    hasReturns ||= chunk.includes('\r');
+    yield hasReturns ? Buffer.from(unified(chunk.toString('latin1')), 'latin1') : chunk;
+  }
+}
+
 /** Throws InputError. */
 export async function* bytesOfLog({name, open}: LogSource): AsyncGenerator<Buffer> {
   try {
-    yield* withoutCollector(decoded(open(), name));
+    yield* withoutCollector(withNewlines(decoded(open(), name)));
   } catch (error) {
     const {code} = error as NodeJS.ErrnoException;
     if (error instanceof InputError || code === undefined) throw error;
