@@ -81,6 +81,7 @@ function commandsOf(cluster: RealMachines, machine: RealMachine): Record<string,
       return {
         'systemctl cat etcd': settings,
         'systemctl show -p ExecStart -p Environment -p EnvironmentFiles etcd': () => shownUnit(cluster, machine),
+        'systemctl show -p UpheldBy etcd': () => 'UpheldBy=',
         [`${SHOW_DEPENDENTS} etcd`]: () => 'RequiredBy=app.service',
         [`${SHOW_DEPENDENTS} app.service`]: () => 'RequiredBy=',
         'systemctl is-active -- app.service': () => (machine.isDependentStopped === true ? 'inactive' : 'active'),

@@ -46,7 +46,7 @@ describe.runIf(process.platform === 'linux')('a manager', () => {
   const SYSTEMCTL = String.raw`systemctl() {
     [ "$1" != "$failing" ] || return 1
     case "$1 $(echo "$@" | sed 's/.* //')" in
-      'show etcd') printf '%s\n' 'RequiredBy=patroni.service idle.service' 'ConsistsOf="a\\x2db.service"' ;;
+      'show etcd') printf '%s\n' "UpheldBy=idle.service $upholder" 'RequiredBy=patroni.service idle.service' 'ConsistsOf="a\\x2db.service"' ;;
       'show patroni.service') printf '%s\n' 'RequiredBy=' 'BoundBy=proxy.service etcd.service' ;;
       'is-active idle.service') echo inactive; return 3 ;;
       is-active*) if [ -e stopped ]; then echo inactive; return 3; else echo active; fi ;;
@@ -63,6 +63,11 @@ describe.runIf(process.platform === 'linux')('a manager', () => {
 
   test.each(['show', 'is-active'])('stops nothing if systemctl %s fails', (failing) => {
     expect(run(SYSTEMD, SYSTEMCTL, `failing=${failing}; stop_member || echo refused`)).toEqual(['refused\n']);
+  });
+
+  test.each(['knows_member', 'stop_member'])('%s refuses a unit that an active one upholds', (call) => {
+    const [output] = run(SYSTEMD, SYSTEMCTL, `upholder=guard.target; ${call} || echo refused`);
+    expect(output).toMatch(/^STOP: guard.target upholds etcd.*\nrefused\n$/s);
   });
 
   test('names the units that do not start, and tries them again', () => {

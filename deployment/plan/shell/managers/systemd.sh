@@ -4,7 +4,26 @@
 # and does not start it again (systemd.unit(5)). So the stop notes those that run. The note is not among those of one
 # script, because a recovery or a rollback can have to end what another script has begun.
 
-knows_member() { systemctl cat "$unit" >/dev/null; }
+knows_member() {
+  systemctl cat "$unit" >/dev/null || return
+  would_stay_stopped
+}
+
+# While a unit with Upholds= is active, systemd starts the member again at once, also in the middle of a restore.
+would_stay_stopped() {
+  local found one state
+  local -a upholders
+  found=$(related_units "$unit" UpheldBy) || return
+  read -ra upholders <<<"$found"
+  for one in "${upholders[@]}"; do
+    state=$(unit_state "$one") || return
+    if [ "$state" = up ]; then
+      stop "$one upholds $unit, so systemd would start it again as soon as it is stopped." \
+        "Stop $one, or remove $unit from its Upholds, until the last step is done."
+      return
+    fi
+  done
+}
 
 member_log() { journalctl -u "$unit" -n @LOG_LINES@ -o cat --no-pager; }
 
@@ -17,11 +36,13 @@ noted_dependents() {   # Sets `dependents`.
   if [ -O "$(dependents_file)" ]; then mapfile -t dependents <"$(dependents_file)"; fi
 }
 
-stopped_with() {   # UNIT. Prints the units that systemd stops directly with it.
-  local shown line
-  shown=$(systemctl show -p RequiredBy -p RequisiteOf -p BoundBy -p ConsistsOf -p PropagatesStopTo "$1") || return
+related_units() {   # UNIT PROPERTY... Prints the units that these properties name.
+  local shown line property
+  local -a options=()
+  for property in "${@:2}"; do options+=(-p "$property"); done
+  shown=$(systemctl show "${options[@]}" "$1") || return
   while IFS= read -r line; do
-    if [[ $line = @(RequiredBy|RequisiteOf|BoundBy|ConsistsOf|PropagatesStopTo)=* ]]; then
+    if is_among "${line%%=*}" "${@:2}"; then
       # systemd quotes a name that has a backslash.
       line=${line//\"/} line=${line//\\\\/\\}
       printf '%s ' "${line#*=}"
@@ -45,7 +66,7 @@ note_dependents() {
   local -a dependents direct units=("$unit")
   noted_dependents || return
   for ((at = 0; at < ${#units[@]}; at++)); do
-    found=$(stopped_with "${units[at]}") || return
+    found=$(related_units "${units[at]}" RequiredBy RequisiteOf BoundBy ConsistsOf PropagatesStopTo) || return
     read -ra direct <<<"$found"
     for one in "${direct[@]}"; do
       if is_among "$one" "${units[@]}" "$unit.service"; then continue; fi
@@ -59,6 +80,7 @@ note_dependents() {
 }
 
 stop_member() {
+  would_stay_stopped || return
   note_dependents || return
   systemctl stop "$unit" || return
   within "$name to stop" has_stopped
