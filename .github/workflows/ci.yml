@@ -20,7 +20,7 @@ jobs:
     outputs:
       names: ${{ steps.list.outputs.names }}
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - id: list
         env:
           LIST: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '--list-night' || '--list' }}
@@ -42,7 +42,7 @@ jobs:
     env:
       STAGE: ${{ matrix.stage }}
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
       # The checkout belongs to another user than that of the container.
@@ -50,7 +50,7 @@ jobs:
       - id: tools
         run: echo "names=$(.ci/run --needs "$STAGE" | xargs)" >>"$GITHUB_OUTPUT"
       # Debian's Go is too old for current etcd.
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         if: contains(steps.tools.outputs.names, 'golang-go')
         with:
           go-version-file: docs/examples/programs/go.mod
@@ -58,7 +58,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         if: matrix.stage == 'services'
       - run: .ci/run "$STAGE"
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         if: matrix.stage == 'site'
         with:
           name: site

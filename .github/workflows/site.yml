@@ -20,7 +20,7 @@ jobs:
       contents: read
       pages: read
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - id: pages
         uses: actions/configure-pages@v5
       - run: npm ci && .ci/install-etcd 3.3.25 3.4.23

@@ -144,7 +144,11 @@ describe.each(npms)('npm %s', (_major, npm) => {
       const variables = {...ON_BINARY, OLDER: join(older, 'etcd')};
       const ci = newSystem({variables, repository: building(binary), base: building(older)});
       onTestFinished(() => ci.remove());
-      const job = await ci.github('github-binary-pull-request.yml', 'campaign');
+      const night = await ci.github('github-binary.yml', 'campaign');
+      expect(readdirSync(join(night.folder, '.etcdsim'))).toContain('builds');
+      const job = await ci.github('github-binary-pull-request.yml', 'campaign', {id: 2});
+      expect(nightsOf(job)).toEqual([['1', 1]]);
+      expect(readdirSync(join(job.folder, '.etcdsim'))).not.toContain('builds');
       expect(job).toEqual(ends(0, 'Tested: 1 long run'));
       expect(fileOf(job, 'step-summary.md')).toMatch(/etcd 3.5.16 .*· baseline 3.4.23/);
       const prow = await ci.prow('prow-pull-request.yml');

@@ -12,6 +12,7 @@ Example: etcdsim pull-request --build ./my-build.sh --time 5m`;
 
 const DESCRIPTIONS: Readonly<Record<string, string>> = {
   '--time': 'end the search after this time, which does not include the builds (default: 10m without --seeds)',
+  '--stop-after': 'stop after finding this many root causes that fail the job',
   '--min-runs': 'do not pass with fewer runs (default: one for each 30 s of --time)',
   '--binary': 'the finished build with your change; with --build, an older release for upgrades',
   '--baseline': 'the finished build before your change, or a release to download',

@@ -199,15 +199,13 @@ export class CiSystem {
   }
 
   private act({uses = '', with: given = {}}: GithubStep, folder: string): void {
-    const {key = '', name = '', pattern = ''} = given;
+    const {name = '', pattern = ''} = given;
     const path = join(folder, given['path'] ?? '');
     const action = uses.replace(/^actions\/|@.*/g, '');
     if (action === 'cache/restore') {
-      const newest = [...this.caches].findLast(([one]) => one.startsWith(given['restore-keys'] ?? key));
-      copy(this.caches.get(key) ?? newest?.[1], path);
+      this.restoreCache(given, folder);
     } else if (action === 'cache/save') {
-      // A key is never replaced.
-      if (!this.caches.has(key) && existsSync(path)) this.caches.set(key, this.keep(path));
+      this.saveCache(given, folder);
     } else if (action === 'upload-artifact') {
       if (this.artifacts.has(name) && !given['overwrite']) throw new Error(`the artifact ${name} exists`);
       if (existsSync(path)) this.artifacts.set(name, this.keep(path));
@@ -217,6 +215,21 @@ export class CiSystem {
       for (const [one, from] of this.artifacts)
         if (one.startsWith(pattern.replace(/\*$/, ''))) copy(from, given['merge-multiple'] ? path : join(path, one));
     } else if (action !== 'checkout' && action !== 'setup-go') throw new Error(`unknown action ${uses}`);
+  }
+
+  /** A cache belongs to its list of paths, so a job with another list does not find it. */
+  private restoreCache({path = '', key = '', 'restore-keys': prefix = key}: Variables, folder: string): void {
+    const newest = [...this.caches].findLast(([one]) => one.startsWith(`${path} ${prefix}`));
+    copy(this.caches.get(`${path} ${key}`) ?? newest?.[1], folder);
+  }
+
+  /** A key is never replaced. */
+  private saveCache({path = '', key = ''}: Variables, folder: string): void {
+    const paths = path.split('\n').filter((one) => one !== '' && existsSync(join(folder, one)));
+    if (this.caches.has(`${path} ${key}`) || paths.length === 0) return;
+    const kept = mkdtempSync(join(this.root, 'kept-'));
+    for (const one of paths) copy(join(folder, one), join(kept, one));
+    this.caches.set(`${path} ${key}`, kept);
   }
 
   private run([program = '', ...args]: readonly string[], variables: Variables, result: JobResult): Promise<void> {

@@ -37,29 +37,32 @@ jobs:
       VARIANT: ${{ matrix.build }}
     steps:
       # With the history, so that every commit message of the pull request can accept an intended change.
-      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-go@7a3fe6cf4cb3a834922a1244abfce67bcef6a0c5 # v6.2.0
+      - uses: actions/setup-go@d8cbb8045d7f43706b9177cceb36c1f91a6644d5 # v7.1.0
         with:
           go-version-file: go.mod
       # The checkout belongs to another user than that of the container.
       - run: git config --global --add safe.directory "$PWD"
       - run: npm install --no-save --no-audit --no-fund --allow-git=root --allow-remote=root "$ETCDSIM_PACKAGE"
       # The plans and the open causes that the nights have kept. The state is not saved, so a pull request cannot change it.
-      - uses: actions/cache/restore@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
+      - uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
         with:
-          path: .etcdsim
-          key: etcdsim-${{ matrix.build }}-${{ github.run_id }}
-          restore-keys: etcdsim-${{ matrix.build }}-
+          path: |
+            .etcdsim/state.json
+            .etcdsim/plans.json
+            .etcdsim/causes
+          key: etcdsim-causes-${{ matrix.build }}-${{ github.run_id }}
+          restore-keys: etcdsim-causes-${{ matrix.build }}-
       # etcdsim writes the job summary and the annotations itself.
       - run: |
           if [ "$VARIANT" = race ]; then export CGO_ENABLED=1 GOFLAGS=-race; fi
           # shellcheck disable=SC2086
           npx --no-install etcdsim pull-request $SCENARIOS --build "$BUILD" --built "$BUILT" --binary "$OLDER" --time "$TIME" --out report
       # If a run has failed, the report contains both builds, because a replay needs the very same binary.
-      - uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         if: always()
         with:
           name: etcdsim-report-${{ matrix.build }}

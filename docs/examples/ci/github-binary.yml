@@ -31,11 +31,11 @@ jobs:
     env:
       VARIANT: ${{ matrix.build }}
     steps:
-      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           # The commits since the last nights give their diff and their lines Etcdsim-Accept.
           fetch-depth: 0
-      - uses: actions/setup-go@7a3fe6cf4cb3a834922a1244abfce67bcef6a0c5 # v6.2.0
+      - uses: actions/setup-go@d8cbb8045d7f43706b9177cceb36c1f91a6644d5 # v7.1.0
         with:
           go-version-file: go.mod
       # The checkout belongs to another user than that of the container, and a build may ask git for the commit.
@@ -44,7 +44,7 @@ jobs:
           if [ "$VARIANT" = race ]; then export CGO_ENABLED=1 GOFLAGS=-race; fi
           sh -ec "${BUILD:?set it to your command that builds etcd}"
       - run: npm install --no-save --no-audit --no-fund --allow-git=root --allow-remote=root "$ETCDSIM_PACKAGE"
-      - uses: actions/cache/restore@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
+      - uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
         with:
           path: .etcdsim
           key: etcdsim-${{ matrix.build }}-${{ github.run_id }}-${{ github.run_attempt }}
@@ -56,12 +56,21 @@ jobs:
           # A public repository withholds vulnerabilities. With this secret, a key from age-keygen, it keeps them encrypted.
           ETCDSIM_SECRET: ${{ secrets.ETCDSIM_SECRET }}
       # Also after a failed night, whose causes and build the next one must know.
-      - uses: actions/cache/save@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
+      - uses: actions/cache/save@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
         if: always()
         with:
           path: .etcdsim
           key: etcdsim-${{ matrix.build }}-${{ github.run_id }}-${{ github.run_attempt }}
-      - uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
+      # For the jobs of pull requests, which do not need the large builds.
+      - uses: actions/cache/save@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
+        if: always()
+        with:
+          path: |
+            .etcdsim/state.json
+            .etcdsim/plans.json
+            .etcdsim/causes
+          key: etcdsim-causes-${{ matrix.build }}-${{ github.run_id }}-${{ github.run_attempt }}
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         if: always()
         with:
           name: etcdsim-report-${{ matrix.build }}
@@ -70,7 +79,7 @@ jobs:
       # A replay needs the very same binary.
       - run: mkdir -p etcdsim-binaries && cp "$BUILT" "$(dirname "$BUILT")"/etcd?tl etcdsim-binaries || true
         if: failure()
-      - uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         if: failure()
         with:
           name: etcdsim-binaries-${{ matrix.build }}

@@ -25,9 +25,9 @@ jobs:
     container: node:26
     timeout-minutes: 10
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - run: mkdir etcdsim-package && npm pack --pack-destination etcdsim-package --allow-git=all --allow-remote=all "$ETCDSIM_PACKAGE"
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         with:
           name: etcdsim-package
           path: etcdsim-package
@@ -47,13 +47,13 @@ jobs:
       SHARD: ${{ matrix.shard }}
       SHARDS: ${{ strategy.job-total }}
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/download-artifact@v7
+      - uses: actions/checkout@v7
+      - uses: actions/download-artifact@v8
         with:
           name: etcdsim-package
           path: etcdsim-package
       - run: npm install --no-save --no-audit --no-fund ./etcdsim-package/*.tgz
-      - uses: actions/cache/restore@v5
+      - uses: actions/cache/restore@v6
         with:
           path: .etcdsim
           key: etcdsim-state-${{ github.run_id }}-${{ github.run_attempt }}
@@ -65,7 +65,7 @@ jobs:
           npx --no-install etcdsim campaign $SCENARIOS --time "$TIME" --shard "$SHARD/$SHARDS" --state .etcdsim --fail-on new --out "shards/$SHARD"
         env:
           ETCDSIM_SECRET: ${{ secrets.ETCDSIM_SECRET }}
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: etcdsim-shard-${{ matrix.shard }}
@@ -81,18 +81,18 @@ jobs:
     container: node:26
     timeout-minutes: 20
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/download-artifact@v7
+      - uses: actions/checkout@v7
+      - uses: actions/download-artifact@v8
         with:
           name: etcdsim-package
           path: etcdsim-package
       - run: npm install --no-save --no-audit --no-fund ./etcdsim-package/*.tgz
-      - uses: actions/cache/restore@v5
+      - uses: actions/cache/restore@v6
         with:
           path: .etcdsim
           key: etcdsim-state-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: etcdsim-state-
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with:
           pattern: etcdsim-shard-*
           merge-multiple: true
@@ -101,12 +101,12 @@ jobs:
         env:
           ETCDSIM_SECRET: ${{ secrets.ETCDSIM_SECRET }}
       # Also after a failed night, whose causes the next one must know. A cache cannot be replaced, so each attempt has its own.
-      - uses: actions/cache/save@v5
+      - uses: actions/cache/save@v6
         if: always()
         with:
           path: .etcdsim
           key: etcdsim-state-${{ github.run_id }}-${{ github.run_attempt }}
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: etcdsim-report

@@ -18,10 +18,10 @@ jobs:
     container: node:26
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - run: npm install --no-save --no-audit --no-fund --allow-git=root --allow-remote=root "$ETCDSIM_PACKAGE"
       # The state of the last night. It is not saved, so a pull request cannot make its own failure a known one.
-      - uses: actions/cache/restore@v5
+      - uses: actions/cache/restore@v6
         with:
           path: .etcdsim
           key: etcdsim-state-${{ github.run_id }}
@@ -29,7 +29,7 @@ jobs:
       - run: |
           # shellcheck disable=SC2086
           npx --no-install etcdsim campaign $SCENARIOS --time "$TIME" --stop-after 1 --state .etcdsim --fail-on new --out report
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: etcdsim-report

@@ -29,14 +29,14 @@ jobs:
     container: node:26
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           # A pull request is checked out as a merge commit, whose first parent is its base.
           fetch-depth: 2
       # `npm pack` refuses its own argument with the value `root`, so the options have `all`.
       - run: mkdir etcdsim-package && npm pack --pack-destination etcdsim-package --allow-git=all --allow-remote=all "$ETCDSIM_PACKAGE"
       - run: npm install --no-save --no-audit --no-fund ./etcdsim-package/*.tgz
-      - uses: actions/cache/restore@v5
+      - uses: actions/cache/restore@v6
         with:
           path: .cache/etcdsim/answers
           key: etcdsim-answers-${{ github.run_id }}-${{ github.run_attempt }}
@@ -54,12 +54,12 @@ jobs:
           # shellcheck disable=SC2086
           XDG_CACHE_HOME="$PWD/.cache" npx --no-install etcdsim upgrade --config rendered.yaml --to "$TARGET" $OPTIONS --out report
       # Also after a job that has failed, because it runs again with the same questions.
-      - uses: actions/cache/save@v5
+      - uses: actions/cache/save@v6
         if: always()
         with:
           path: .cache/etcdsim/answers
           key: etcdsim-answers-${{ github.run_id }}-${{ github.run_attempt }}
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: etcdsim-upgrades
