@@ -203,7 +203,7 @@ function namesAndOverrides(typed: readonly string[], given: SpecArguments) {
   const {members, for: length, set, exemptions} = given;
   const settings = overridesOf({members, for: length, set, exemptions, plan: file});
   if (file !== undefined) {
-    const {scenario, override} = readPlan(fromHere(file));
+    const {scenario, override} = readPlan(fromHere(file), (given.binary ?? []).length > 0);
     return {names: [scenario], overrides: [override, ...settings]};
   }
   if (typed.length > 0 && typed.every(isCasePath) && settings.some((one) => one !== NO_EXEMPTIONS_OVERRIDE))

@@ -48,7 +48,7 @@ function mayFileUseDriver(path: string): boolean {
   const document = planOrRecord(path);
   // A case tells only when it runs.
   if (document === undefined) return true;
-  return usesDriver(document.kind === 'record' ? document.record.plan : readPlan(path).override.value);
+  return usesDriver(document.kind === 'record' ? document.record.plan : readPlan(path, true).override.value);
 }
 
 /** Can one of the runs that these arguments describe go through the driver? Throws InputError. */

@@ -203,7 +203,7 @@ async function runRecord(recorded: RunRecord, file: string, typed: RunArguments)
 /** Runs scenarios or cases. */
 async function runNamed(names: readonly string[], given: RunArguments): Promise<number> {
   if (names.length > 0 && names.every(isCasePath)) return runCases(names, given);
-  const own = given.plan === undefined ? undefined : readPlan(given.plan);
+  const own = given.plan === undefined ? undefined : readPlan(given.plan, buildsIn(given.builds ?? []) !== undefined);
   if (own !== undefined && names.length > 0) throw new InputError('give a scenario or --plan, not both');
   if (own !== undefined && (given.path ?? given.clusterHistory) !== undefined)
     throw new InputError('--path and --cluster-history generate steps, but the steps of --plan are those of its file');

@@ -7,6 +7,7 @@ import type {PlanOverride} from '../../history/overrides.ts';
 import {planFileOverride} from '../../history/overrides.ts';
 import {parseRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
+import {withBinaryFlags} from '../../scenarios/plan/binary-flags.ts';
 import {parsePlan} from '../../scenarios/plan/plan.ts';
 
 const DATA = /\.(json|ya?ml)$/i;
@@ -32,12 +33,16 @@ const parseText = (file: string, text: string): unknown =>
 
 /**
  * The plan in a file, alone or as `plan` of a larger document, as an override that replaces the whole plan. Throws
- * InputError.
+ * InputError. With `isForBinaries`, it can have flags that the model does not know.
  */
-export function readPlan(file: string): {readonly scenario: string; readonly override: PlanOverride} {
+export function readPlan(
+  file: string,
+  isForBinaries: boolean,
+): {readonly scenario: string; readonly override: PlanOverride} {
   const json = parseText(file, readText(file));
   const wrapped = typeof json === 'object' && json !== null && 'plan' in json ? json.plan : undefined;
-  const plan = parsePlan(named(wrapped ?? json, file), file);
+  const given = named(wrapped ?? json, file);
+  const plan = parsePlan(isForBinaries ? withBinaryFlags(given) : given, file);
   return {scenario: plan.scenario, override: planFileOverride(file, plan)};
 }
 
