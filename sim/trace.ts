@@ -58,8 +58,7 @@ export class TraceRecorder {
   }
 
   private act(member: string, change: string, about: ActSubject): Withdraw {
-    const acts = this.actsByChange.get(change) ?? [];
-    this.actsByChange.set(change, acts);
+    const acts = this.actsByChange.getOrInsert(change, []);
     if (acts.length === 3 * ACTS_KEPT) acts.splice(ACTS_KEPT, ACTS_KEPT);
     const act = {change, atUs: this.kernel.nowUs, atEvent: this.kernel.eventCount, member, about};
     acts.push(act);

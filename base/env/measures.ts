@@ -27,9 +27,7 @@ export class Measures {
   readonly peers = new Map<MemberId, PeerMeasures>();
 
   peer(id: MemberId): PeerMeasures {
-    const peer = this.peers.get(id) ?? new PeerMeasures();
-    this.peers.set(id, peer);
-    return peer;
+    return this.peers.getOrInsertComputed(id, () => new PeerMeasures());
   }
 }
 
@@ -37,7 +35,5 @@ const ofProcess = new WeakMap<object, Measures>();
 
 /** Those of the process with this Env. */
 export function measuresOf(env: Pick<Env, 'trace'>): Measures {
-  const measures = ofProcess.get(env) ?? new Measures();
-  ofProcess.set(env, measures);
-  return measures;
+  return ofProcess.getOrInsertComputed(env, () => new Measures());
 }

@@ -3,11 +3,10 @@ import {
   closeSync,
   fsyncSync,
   lstatSync,
-  mkdtempSync,
+  mkdtempDisposableSync,
   openSync,
   readFileSync,
   renameSync,
-  rmSync,
   writeFileSync,
 } from 'node:fs';
 import {join, parse} from 'node:path';
@@ -25,21 +24,18 @@ export function writePrivateFile(wanted: string, lines: Iterable<string>, mode: 
   const {dir, name, ext} = parse(wanted);
   return explained(wanted, 'write', () => {
     makeFolder(dir || '.');
-    const folder = mkdtempSync(join(dir, '.part-'));
-    try {
-      const written = join(folder, 'file');
-      const file = openSync(written, 'wx', mode);
-      for (const line of lines) writeFileSync(file, `${line}\n`);
-      fsyncSync(file);
-      closeSync(file);
-      for (let copy = 1; ; copy++) {
-        const path = copy === 1 ? wanted : join(dir, `${name}-${copy}${ext}`);
-        if (lstatSync(path, {throwIfNoEntry: false}) === undefined) renameSync(written, path);
-        else if (!isSameFile(path, written)) continue;
-        return path;
-      }
-    } finally {
-      rmSync(folder, {recursive: true});
+    using temporary = mkdtempDisposableSync(join(dir, '.part-'));
+    const folder = temporary.path;
+    const written = join(folder, 'file');
+    const file = openSync(written, 'wx', mode);
+    for (const line of lines) writeFileSync(file, `${line}\n`);
+    fsyncSync(file);
+    closeSync(file);
+    for (let copy = 1; ; copy++) {
+      const path = copy === 1 ? wanted : join(dir, `${name}-${copy}${ext}`);
+      if (lstatSync(path, {throwIfNoEntry: false}) === undefined) renameSync(written, path);
+      else if (!isSameFile(path, written)) continue;
+      return path;
     }
   });
 }

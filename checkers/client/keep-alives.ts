@@ -111,9 +111,7 @@ export class KeepAlives implements ClientPromise {
 
   private keptBy(client: number, lease: string): Kept {
     const name = `${client} ${lease}`;
-    const kept = this.leases.get(name) ?? {lease, keeperCount: 0, responses: []};
-    this.leases.set(name, kept);
-    return kept;
+    return this.leases.getOrInsertComputed(name, () => ({lease, keeperCount: 0, responses: []}));
   }
 
   private closed(id: number, isGivenUp: boolean, now: Moment): Finding | undefined {

@@ -46,8 +46,7 @@ export function checkClusterAgreement(snapshots: readonly MemberSnapshot[]): Fin
 function listedIds(snapshots: readonly MemberSnapshot[]): ReadonlyMap<number, ReadonlySet<string>> {
   const listed = new Map<number, Set<string>>();
   for (const {epoch = 0, members} of snapshots) {
-    const ids = listed.get(epoch) ?? new Set<string>();
-    listed.set(epoch, ids);
+    const ids = listed.getOrInsertComputed(epoch, () => new Set<string>());
     for (const {id} of members?.members ?? []) ids.add(id);
   }
   return listed;

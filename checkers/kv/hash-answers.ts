@@ -18,8 +18,7 @@ export function* checkHashAnswers(calls: readonly LoggedCall[]): Generator<Findi
     const answer = answerOf(call);
     if (answer === undefined) continue;
     const place = `revision ${answer.revision}, compacted at ${answer.compactRevision}`;
-    const first = firsts.get(place) ?? answer;
-    firsts.set(place, first);
+    const first = firsts.getOrInsertComputed(place, () => answer);
     if (first.hash === answer.hash || reported.has(place)) continue;
     reported.add(place);
     yield finding('hash-answers-differ', {...answer, first, atUs: call.returnUs});

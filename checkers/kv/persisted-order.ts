@@ -37,9 +37,7 @@ export function narrowByPersistedOrder(
   const texts = new Map<KvStep, string>();
   // Most applied requests are the very objects that the operations have.
   const textOf = (step: KvStep): string => {
-    const text = texts.get(step) ?? requestText(withPlainReads(step), values);
-    texts.set(step, text);
-    return text;
+    return texts.getOrInsertComputed(step, () => requestText(withPlainReads(step), values));
   };
   const claimants = claimantsOf(operations, textOf);
   let endUs = 0;

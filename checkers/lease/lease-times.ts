@@ -114,9 +114,7 @@ export class LeaseTimes {
 
   /** The first time at which the lease can end: when a client sends LeaseRevoke, or when its TTL is over. */
   earliestEndUs(log: LeaseLog): number {
-    const endUs = this.earliestEnds.get(log) ?? this.earliestEndOf(log);
-    this.earliestEnds.set(log, endUs);
-    return endUs;
+    return this.earliestEnds.getOrInsertComputed(log, () => this.earliestEndOf(log));
   }
 
   private earliestEndOf(log: LeaseLog): number {
@@ -193,9 +191,7 @@ export class LeaseTimes {
     // An id is granted again only after the inherited lease has ended.
     const logs = this.logs.get(lease) ?? this.earlierLogs.get(lease) ?? [];
     if (logs.length === 0) return Number.POSITIVE_INFINITY;
-    const endUs = this.latestEnds.get(lease) ?? Math.max(...logs.map((log) => this.latestEndOf(log)));
-    this.latestEnds.set(lease, endUs);
-    return endUs;
+    return this.latestEnds.getOrInsertComputed(lease, () => Math.max(...logs.map((log) => this.latestEndOf(log))));
   }
 
   private latestEndOf({ttl, calledUs, grantedUs, lastSentUs, renewals}: LeaseLog): number {

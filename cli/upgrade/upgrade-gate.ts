@@ -34,9 +34,9 @@ export class Gatekeeper {
   async newerPatchFor(target: string): Promise<string | undefined> {
     if (this.given.failOnNewerPatch !== true) return undefined;
     const minor = minorOf(target);
-    const asked = this.newerPatches.get(minor) ?? newerPatchThan(target, '--fail-on newer-patch', console.error);
-    this.newerPatches.set(minor, asked);
-    return asked;
+    return this.newerPatches.getOrInsertComputed(minor, () =>
+      newerPatchThan(target, '--fail-on newer-patch', console.error),
+    );
   }
 
   /** `cluster`: its name, if it has a configuration. Throws InputError. */

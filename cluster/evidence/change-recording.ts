@@ -97,8 +97,11 @@ export class ChangeRecording {
     {now, server, lineage}: Followed,
     things: HeldThings,
   ): ServerObserver {
-    const compared: Compared = this.lineages.get(lineage) ?? {firsts: new Map(), open: new Map(), newestIndex: 0};
-    this.lineages.set(lineage, compared);
+    const compared: Compared = this.lineages.getOrInsertComputed(lineage, () => ({
+      firsts: new Map(),
+      open: new Map(),
+      newestIndex: 0,
+    }));
     const listedTo = compared.newestIndex;
     let held: Held = {};
     let executed = {index: 0, atUs: 0};

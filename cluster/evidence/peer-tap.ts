@@ -30,8 +30,7 @@ export function tapPeers(network: SimNetwork, peerPort: number, listener: PeerLi
   const read = (side: Side, bytes: Uint8Array): Message[] => {
     if (side.localAddress.endsWith(ending)) return connections.get(side.peer)?.fromListener(bytes) ?? [];
     if (!side.peer.localAddress.endsWith(ending) || !listener.isMember(hostAt(side.localAddress))) return [];
-    const connection = connections.get(side) ?? new PeerConnection();
-    connections.set(side, connection);
+    const connection = connections.getOrInsertComputed(side, () => new PeerConnection());
     return connection.fromDialer(bytes);
   };
 

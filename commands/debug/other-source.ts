@@ -25,8 +25,7 @@ export function movedFiles(table: GoTable, module: string, inBinary: string, her
     const line = table.firstLineOf(one);
     if (!file || line === undefined || !file.startsWith(`${inBinary}/`) || !file.endsWith('.go')) continue;
     const path = join(here, file.slice(inBinary.length));
-    const lines = read.get(path) ?? linesOf(path);
-    read.set(path, lines);
+    const lines = read.getOrInsertComputed(path, () => linesOf(path));
     if (lines[line - 1]?.includes(name) !== true) moved.add(path);
   }
   return [...moved];

@@ -1,6 +1,6 @@
 // commands/pull-request/change.ts: the change in the user's checkout: its base, its files and its commit messages.
 // Guarantee: the files, the index and the branches of the checkout are only read.
-import {cpSync, existsSync, mkdtempSync, rmSync} from 'node:fs';
+import {cpSync, existsSync, mkdtempDisposableSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join, resolve} from 'node:path';
 import {readText} from '../../base/host/files.ts';
@@ -119,20 +119,17 @@ function nearestOf(root: string, refs: readonly string[]): string {
 
 /** A diff shows new files only if the index knows them, so they are added to a copy of it. */
 function differences(root: string, base: string, head: string): Pick<Change, 'files' | 'diff' | 'uncommitted'> {
-  const folder = mkdtempSync(join(tmpdir(), 'etcdsim-index-'));
-  try {
-    const index = join(folder, 'index');
-    cpSync(resolve(root, git(root, ['rev-parse', '--git-path', 'index'])), index, {preserveTimestamps: true});
-    const input = gitBytes(root, ['ls-files', '-z', '--others', '--exclude-standard', '--', ...NEW_SOURCES]);
-    if (input.length > 0)
-      git(root, ['add', '--intent-to-add', '--pathspec-from-file=-', '--pathspec-file-nul'], {index, input});
-    const diffOf = (...args: string[]): Buffer => gitBytes(root, ['diff', ...GIT_DIFF_FORMAT, ...args, '--'], {index});
-    return {
-      files: diffOf('--name-only', '--no-renames', '-z', base).toString().split('\0').filter(Boolean),
-      diff: diffOf(base),
-      uncommitted: diffOf('--binary', '--no-renames', head),
-    };
-  } finally {
-    rmSync(folder, {recursive: true, force: true});
-  }
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'etcdsim-index-'));
+  const folder = temporary.path;
+  const index = join(folder, 'index');
+  cpSync(resolve(root, git(root, ['rev-parse', '--git-path', 'index'])), index, {preserveTimestamps: true});
+  const input = gitBytes(root, ['ls-files', '-z', '--others', '--exclude-standard', '--', ...NEW_SOURCES]);
+  if (input.length > 0)
+    git(root, ['add', '--intent-to-add', '--pathspec-from-file=-', '--pathspec-file-nul'], {index, input});
+  const diffOf = (...args: string[]): Buffer => gitBytes(root, ['diff', ...GIT_DIFF_FORMAT, ...args, '--'], {index});
+  return {
+    files: diffOf('--name-only', '--no-renames', '-z', base).toString().split('\0').filter(Boolean),
+    diff: diffOf(base),
+    uncommitted: diffOf('--binary', '--no-renames', head),
+  };
 }

@@ -43,9 +43,7 @@ export function ownFunctionsOf(table: GoTable): readonly GoFunction[] {
     // With -trimpath, only its tests show that a module without a domain is no part of Go.
     return isTestFile(file) || (ofGo !== '' && file.startsWith('/') && !file.startsWith(ofGo ?? ''));
   };
-  const own = known.get(table) ?? table.functions.filter(isOwn);
-  known.set(table, own);
-  return own;
+  return known.getOrInsertComputed(table, () => table.functions.filter(isOwn));
 }
 
 /** go.etcd.io, or github.com/user. */
@@ -79,8 +77,12 @@ export function watchPlaces(
       reached: () => 0,
       passes(place, address) {
         const one = table.at(address) as GoFunction;
-        const reached = places.get(place) ?? {place, function: one.name, weight: weightOf(one), passes: []};
-        places.set(place, reached);
+        const reached = places.getOrInsertComputed(place, () => ({
+          place,
+          function: one.name,
+          weight: weightOf(one),
+          passes: [],
+        }));
         const {passes} = reached;
         if (passes.at(-1)?.isFull !== false)
           passes.push({fromUs: restsUntilUs.get(place) ?? 0, count: 0, isFull: false});

@@ -100,8 +100,7 @@ async function underLoad(cluster: Cluster, work: () => Promise<void>): Promise<W
   const clients = new Map<string, Client>();
   const write = async (): Promise<void> => {
     const members = cluster.members.map(({name}) => name).join();
-    const client = clients.get(members) ?? cluster.client({timeout: `${LOAD.timeoutSeconds}s`});
-    clients.set(members, client);
+    const client = clients.getOrInsertComputed(members, () => cluster.client({timeout: `${LOAD.timeoutSeconds}s`}));
     const startUs = cluster.port.nowUs();
     await client.put('load', `${++seen.requestCount}`).catch(() => seen.rejectedCount++);
     seen.slowestUs = Math.max(seen.slowestUs, cluster.port.nowUs() - startUs);

@@ -1,5 +1,6 @@
 // deployment/binaries/release-server.ts: reads files from the server that has etcd's releases, through the user's proxy.
-// Node's own fetch reads the proxy variables only if the user asks for that at the start, so this uses undici.
+// This uses undici, because Node's http.setGlobalProxyFromEnv() changes every request of the process, those of a user's case too,
+// and cannot leave out the proxy for one of them.
 import {BlockList, isIP} from 'node:net';
 import {unescape as unescapeQuery} from 'node:querystring';
 import {Agent, type Dispatcher, EnvHttpProxyAgent, request} from 'undici';

@@ -1,5 +1,6 @@
 // deployment/binaries/zstd-frames.ts: decompresses a zstd stream with any number of frames, such as a layer in
-// zstd:chunked. Node's decompressor stops after the first. The format is that of RFC 8878, section 3.1.
+// zstd:chunked. The format is that of RFC 8878, section 3.1. Node's decompressor alone will not do: in 26.0, it drops the
+// rest of a chunk after a frame and accepts a frame that is cut off, and in 26.15, it ignores other bytes after a frame.
 import {pipeline, type Transform} from 'node:stream';
 
 const MAGIC = 0xfd2fb528;

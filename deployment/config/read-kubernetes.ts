@@ -36,8 +36,7 @@ export function objectsNamed(
   namespace: string | undefined,
 ): readonly KubernetesObject[] {
   const keyOf = ({kind, name}: typeof wanted): string => `${kind} ${name}`;
-  const index = INDEXES.get(file) ?? Map.groupBy(objectsIn(file), keyOf);
-  INDEXES.set(file, index);
+  const index = INDEXES.getOrInsertComputed(file, () => Map.groupBy(objectsIn(file), keyOf));
   const named = index.get(keyOf(wanted)) ?? [];
   const own = named.filter((one) => one.namespace === namespace);
   return own.length > 0 ? own : named.filter((one) => namespace === undefined || one.namespace === undefined);
@@ -56,9 +55,7 @@ export function documentsIn(file: ConfigFile): readonly KubernetesObject[] {
     const [name, namespace] = ['name', 'namespace'].map((key) => tree.text(node, 'metadata', key));
     return [{tree, node, kind, name, namespace}];
   };
-  const all = DOCUMENTS.get(file) ?? treesOf(file).flatMap((tree) => read(tree, tree.root));
-  DOCUMENTS.set(file, all);
-  return all;
+  return DOCUMENTS.getOrInsertComputed(file, () => treesOf(file).flatMap((tree) => read(tree, tree.root)));
 }
 
 export const objectsIn = (file: ConfigFile): KubernetesObject[] => documentsIn(file).filter(({kind}) => kind !== '');

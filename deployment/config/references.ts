@@ -9,7 +9,7 @@ export const freeName = ({written}: ConfigSetting): string => `${PREFIX}${writte
 
 /** In a Compose file, a single `$` means a variable of the host. */
 const referenceTo = ({written}: ConfigSetting, {form}: ConfigFile): RegExp =>
-  new RegExp(`(?<=\\$${form === 'compose' ? '\\$' : ''}[{(]?)${written.replace(/\W/g, '\\$&')}\\b`, 'g');
+  new RegExp(`(?<=\\$${form === 'compose' ? '\\$' : ''}[{(]?)${RegExp.escape(written)}\\b`, 'g');
 
 export const isReferred = (setting: ConfigSetting, {files}: Pick<MemberConfig, 'files'>): boolean =>
   setting.source === 'variable' && files.some((file) => referenceTo(setting, file).test(file.text));

@@ -62,9 +62,7 @@ export class Unpacker {
   }
 
   private once(id: string, unpack: () => Promise<StoredItem>): Promise<StoredItem> {
-    const item = this.unpacked.get(id) ?? unpack();
-    this.unpacked.set(id, item);
-    return item;
+    return this.unpacked.getOrInsertComputed(id, () => unpack());
   }
 
   private count(place: string): void {

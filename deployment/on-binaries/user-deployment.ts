@@ -64,8 +64,7 @@ export class UserDeployment implements Deployment {
   }
 
   printed(machine: string, text: string): void {
-    const log = this.logs.get(machine) ?? [];
-    this.logs.set(machine, log);
+    const log = this.logs.getOrInsert(machine, []);
     log.push(text);
     // The JSON gateway connects to its own member, and such errors do not affect the cluster.
     const error = /peer|raft|cluster/.test(text) ? tlsErrorIn(text) : undefined;

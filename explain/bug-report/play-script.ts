@@ -206,8 +206,7 @@ class Player {
     const stream =
       this.streams.get(action.stream)?.stream ?? (yield* this.connect(env, action.member))?.openStream(WATCH, metadata);
     if (stream === undefined) return NO_ANSWER;
-    const open = this.streams.get(action.stream) ?? {stream, responses: []};
-    this.streams.set(action.stream, open);
+    const open = this.streams.getOrInsertComputed(action.stream, () => ({stream, responses: []}));
     const createdCount = (): number => received(open).filter(({created}) => created === true).length;
     const wanted = createdCount() + (action.request['create_request'] === undefined ? 0 : 1);
     const late = after(env.clock, CALL_US);

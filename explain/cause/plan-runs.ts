@@ -45,8 +45,7 @@ const RESULTS = new WeakMap<Plan, Map<string, Result>>();
 
 /** What a run of the plan finds. Each run is made only once. */
 export function findingsOf(run: PlanRun, difference: Difference = {}, untilEvent?: number): Result {
-  const results = RESULTS.get(run.plan) ?? new Map<string, Result>();
-  RESULTS.set(run.plan, results);
+  const results = RESULTS.getOrInsertComputed(run.plan, () => new Map<string, Result>());
   const {move, fixes = [], isWithoutPlant} = difference;
   const wholeKey = [run.seed, isWithoutPlant ? undefined : run.plant, move?.from, move?.to, ...fixes].join();
   const cutKey = `${wholeKey} until ${untilEvent}`;
@@ -72,8 +71,7 @@ const OBSERVED = new WeakMap<RunRecord, Observed>();
 
 function conditionIn(run: FailedRun, ids: readonly string[]): OwnCondition {
   const {record, finding, kept} = run;
-  const observed = OBSERVED.get(record) ?? runExperiment(experimentOf(run, {}));
-  OBSERVED.set(record, observed);
+  const observed = OBSERVED.getOrInsertComputed(record, () => runExperiment(experimentOf(run, {})));
   const own = conditionOfAll(ids, finding, observed);
   // A run usually stops at a broken rule between members, so the table seldom has the harm that would follow.
   const isHarm = own.kind === 'unlisted' && kept !== undefined && isHidden(kept);

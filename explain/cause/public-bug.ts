@@ -65,8 +65,7 @@ export function publicBugOf(finding: Identity, {releases, overrides = []}: Faile
   const builds = Object.entries(engine.binaries).filter(([release]) => releases.includes(release));
   const fails = (id: string, release: string, build: Build): boolean => {
     const key = JSON.stringify([id, build]);
-    const symptoms = remembered.get(key) ?? symptomsOfPlan(id, release, build);
-    remembered.set(key, symptoms);
+    const symptoms = remembered.getOrInsertComputed(key, () => symptomsOfPlan(id, release, build));
     return symptoms.includes(exactSymptomOf(finding));
   };
   // Nothing says which build of an upgrade has failed, and a bug of the old one must not excuse the new one.

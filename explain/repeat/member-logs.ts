@@ -36,7 +36,6 @@ export function memberLogsOf(record: RunRecord): MemberLogs {
 export const loggingTo =
   (logs: MemberLogs): NonNullable<Observers['log']> =>
   ({member, line}) => {
-    const lines = logs.get(member) ?? [];
-    logs.set(member, lines);
+    const lines = logs.getOrInsert(member, []);
     lines.push(String(line));
   };

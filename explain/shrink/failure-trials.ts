@@ -186,11 +186,10 @@ export class FailureTrials {
     const {memberCount} = plan.cluster;
     const isFewer = memberCount < this.original.plan.cluster.memberCount;
     if (finding.check !== 'program' || !isFewer || plan.faults.length === 0) return false;
-    const lacks =
-      this.tooFewMembers.get(memberCount) ??
-      findingLike(finding, findingsOf({...run, plan: {...plan, faults: []}})) !== undefined;
-    this.tooFewMembers.set(memberCount, lacks);
-    return lacks;
+    return this.tooFewMembers.getOrInsertComputed(
+      memberCount,
+      () => findingLike(finding, findingsOf({...run, plan: {...plan, faults: []}})) !== undefined,
+    );
   }
 
   private needsCause(run: FailedRun): boolean {

@@ -105,8 +105,7 @@ export function entriesOf(evidence: Evidence): Entry[] {
     // Nothing shows that two findings with one symptom have different causes, so the next such group joins this one.
     if (known === undefined) looks.push({name: group.name, findingNames: [], symptoms});
     const {name} = known ?? group;
-    const parts = byName.get(name) ?? {resembling: []};
-    byName.set(name, parts);
+    const parts = byName.getOrInsertComputed(name, () => ({resembling: []}));
     parts.resembling.push(group);
   }
   const entries = [...byName].map(([name, {own, resembling}]): Entry => {

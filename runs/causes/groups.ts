@@ -70,9 +70,7 @@ export function removeFrom(group: Group, run: KeptRun): void {
 }
 
 export function groupIn(groups: Map<string, Group>, name: string): Group {
-  const group = groups.get(name) ?? {name, counts: [], runs: []};
-  groups.set(name, group);
-  return group;
+  return groups.getOrInsertComputed(name, () => ({name, counts: [], runs: []}));
 }
 
 /** Of the shards that have found one cause, the one with the most evidence. */

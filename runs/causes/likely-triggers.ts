@@ -60,8 +60,6 @@ export class LikelyTriggers {
   }
 
   private traitsOf(run: RunKey): readonly string[] {
-    const traits = this.traits.get(run.seed) ?? traitsOf(this.planOf(run));
-    this.traits.set(run.seed, traits);
-    return traits;
+    return this.traits.getOrInsertComputed(run.seed, () => traitsOf(this.planOf(run)));
   }
 }

@@ -41,8 +41,7 @@ export class NotedDecisions {
   add(line: ResultLine): void {
     if (line.decisions === undefined) return;
     const source = sourceOfRun(this.spec, keyOfLine(line));
-    const counts = this.runCounts.get(source) ?? new Map<number, number>();
-    this.runCounts.set(source, counts);
+    const counts = this.runCounts.getOrInsertComputed(source, () => new Map<number, number>());
     for (const id of line.decisions) counts.set(id, (counts.get(id) ?? 0) + 1);
   }
 
@@ -69,9 +68,7 @@ const known = new WeakMap<CampaignSpec, readonly Decision[]>();
 function decisionsIn(spec: CampaignSpec): readonly Decision[] {
   try {
     const build = Object.values(buildsIn(spec.overrides) ?? {}).at(-1);
-    const decisions = known.get(spec) ?? (build === undefined ? [] : decisionsOfAll(tablesOf(build)));
-    known.set(spec, decisions);
-    return decisions;
+    return known.getOrInsertComputed(spec, () => (build === undefined ? [] : decisionsOfAll(tablesOf(build))));
   } catch (error) {
     if (error instanceof InputError) return [];
     throw error;

@@ -25,8 +25,7 @@ export class ChangeAim {
   learn({calls = {}, recipe, verdict}: Pick<ResultLine, 'calls' | 'recipe' | 'verdict'>): void {
     this.runCount++;
     for (const name of Object.keys(calls)) {
-      const target = this.targets.get(name) ?? {runCount: 0, attemptCount: 0, parents: []};
-      this.targets.set(name, target);
+      const target = this.targets.getOrInsertComputed(name, () => ({runCount: 0, attemptCount: 0, parents: []}));
       target.runCount++;
       if (recipe !== undefined && verdict === 'ok') target.parents.push(recipe);
       if (target.parents.length > PARENTS_MAX) target.parents.shift();

@@ -87,8 +87,7 @@ export class LeaseClient {
       listener.end('closed');
       return {receive, cancel: () => undefined};
     }
-    const keeper = this.keepers.get(id) ?? new LeaseKeeper(id, this.nowUs, this.firstTimeoutUs);
-    this.keepers.set(id, keeper);
+    const keeper = this.keepers.getOrInsertComputed(id, () => new LeaseKeeper(id, this.nowUs, this.firstTimeoutUs));
     keeper.add(listener);
     this.run();
     const cancel = () => {

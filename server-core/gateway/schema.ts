@@ -182,8 +182,6 @@ const known = new Map<string, readonly Field[]>();
 export function schemaOf(release?: string): Schema {
   return (message) => {
     const key = `${release} ${message}`;
-    const fields = known.get(key) ?? fieldsOf(release, message);
-    known.set(key, fields);
-    return fields;
+    return known.getOrInsertComputed(key, () => fieldsOf(release, message));
   };
 }

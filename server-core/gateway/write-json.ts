@@ -30,8 +30,7 @@ function objectJson(switches: GatewaySwitches, name: string, reader: WireReader)
       fields.find((one) => one.number === number),
       'a response has only fields of the schema',
     );
-    const texts = values.get(field) ?? [];
-    values.set(field, texts);
+    const texts = values.getOrInsert(field, []);
     texts.push(valueJson(switches, field.type, reader));
   }
   const entries = [...values].map(([{name, isList}, texts]) => `"${name}":${isList ? `[${texts}]` : texts}`);

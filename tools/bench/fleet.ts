@@ -1,6 +1,6 @@
 // tools/bench/fleet.ts: `upgrade` for a hundred clusters of five kinds, against those five, and calls that need only the cache.
 import {spawnSync} from 'node:child_process';
-import {mkdtempSync, rmSync} from 'node:fs';
+import {mkdtempDisposableSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {assert, must} from '../../base/assert.ts';
@@ -30,31 +30,28 @@ function secondsFor(count: number, cache: string, isQuick: boolean): number {
 }
 
 export function fleetBenches(isQuick: boolean): Figure[] {
-  const folder = mkdtempSync(join(tmpdir(), 'etcdsim-bench-fleet-'));
-  try {
-    const few = secondsFor(KINDS.length, join(folder, 'few'), isQuick);
-    const all = secondsFor(FLEET_SIZE, join(folder, 'all'), isQuick);
-    const again = secondsFor(FLEET_SIZE, join(folder, 'all'), isQuick);
-    const [small, large] = [30, 300].map((count) => secondsFor(count, join(folder, 'all'), isQuick));
-    return [
-      {name: 'five clusters', value: few, unit: 'CPU s', better: 'lower'},
-      {
-        name: '100 clusters of those kinds, against the five',
-        value: all / few,
-        unit: 'times',
-        goal: 1.3,
-        better: 'lower',
-      },
-      {name: 'the 100 again', value: again, unit: 'CPU s', goal: 10, better: 'lower'},
-      {
-        name: '300 cached clusters, against 30',
-        value: must(large, 'a time') / must(small, 'a time'),
-        unit: 'times',
-        goal: 12,
-        better: 'lower',
-      },
-    ];
-  } finally {
-    rmSync(folder, {recursive: true, force: true});
-  }
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'etcdsim-bench-fleet-'));
+  const folder = temporary.path;
+  const few = secondsFor(KINDS.length, join(folder, 'few'), isQuick);
+  const all = secondsFor(FLEET_SIZE, join(folder, 'all'), isQuick);
+  const again = secondsFor(FLEET_SIZE, join(folder, 'all'), isQuick);
+  const [small, large] = [30, 300].map((count) => secondsFor(count, join(folder, 'all'), isQuick));
+  return [
+    {name: 'five clusters', value: few, unit: 'CPU s', better: 'lower'},
+    {
+      name: '100 clusters of those kinds, against the five',
+      value: all / few,
+      unit: 'times',
+      goal: 1.3,
+      better: 'lower',
+    },
+    {name: 'the 100 again', value: again, unit: 'CPU s', goal: 10, better: 'lower'},
+    {
+      name: '300 cached clusters, against 30',
+      value: must(large, 'a time') / must(small, 'a time'),
+      unit: 'times',
+      goal: 12,
+      better: 'lower',
+    },
+  ];
 }

@@ -1,5 +1,5 @@
 // tools/docs/formats.ts: examples of what etcdsim writes, and the limits of input, for docs/formats.md.
-import {mkdtempSync, readFileSync, rmSync} from 'node:fs';
+import {mkdtempDisposableSync, readFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {LIMITS, type LimitName, limitText} from '../../base/limits.ts';
@@ -52,19 +52,16 @@ export function formatSections(): Sections {
 }
 
 function resultLines(): string {
-  const out = mkdtempSync(join(tmpdir(), 'etcdsim-docs-'));
-  try {
-    const store = new ResultStore({
-      out,
-      program: 'etcdsim',
-      reproduce: ({scenario, seed}) => `etcdsim run ${scenario} --seed ${seed}`,
-      warn: console.error,
-    });
-    store.save(PASSED);
-    store.save(FAILED);
-    store.save({...FAILED, seed: 3}, {isAccepted: true});
-    return readFileSync(store.results, 'utf8').trim();
-  } finally {
-    rmSync(out, {recursive: true, force: true});
-  }
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'etcdsim-docs-'));
+  const out = temporary.path;
+  const store = new ResultStore({
+    out,
+    program: 'etcdsim',
+    reproduce: ({scenario, seed}) => `etcdsim run ${scenario} --seed ${seed}`,
+    warn: console.error,
+  });
+  store.save(PASSED);
+  store.save(FAILED);
+  store.save({...FAILED, seed: 3}, {isAccepted: true});
+  return readFileSync(store.results, 'utf8').trim();
 }

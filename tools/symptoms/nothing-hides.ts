@@ -86,14 +86,13 @@ class Measurement {
   }
 
   private async hide(id: string, violations: readonly Finding[], run: RecordedRun, name: string): Promise<void> {
-    const counts = this.hidden.get(id) ?? {
+    const counts = this.hidden.getOrInsertComputed(id, () => ({
       failures: 0,
       sameSymptom: 0,
       sameSymptomAndAct: 0,
       goneByLuck: 0,
       accepted: 0,
-    };
-    this.hidden.set(id, counts);
+    }));
     const fixes = run.bugs.filter((other) => other !== id);
     const endings: string[] = [];
     for (const one of violations) endings.push(await run.about(one).endingOf({fixes}, 0));

@@ -162,8 +162,10 @@ export class Operator {
 
   /** A restore must refuse to drop the later writes until the operator agrees. On a busy machine, the leader can change. */
   private async step(machine: RealMachine, number: string, values: readonly string[]): Promise<void> {
-    const shell = this.shells.get(machine) ?? new Shell(this.cluster, machine, this.script, this.tools);
-    this.shells.set(machine, shell);
+    const shell = this.shells.getOrInsertComputed(
+      machine,
+      () => new Shell(this.cluster, machine, this.script, this.tools),
+    );
     const {code, output} = await shell.run([number, machine.name, ...values], STEP_SECONDS, this.valuesOn(machine));
     this.note(output);
     if (code === 0) return;

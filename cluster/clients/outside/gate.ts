@@ -129,8 +129,7 @@ export class Gate implements FaultedProgram {
   hold({c, id}: CallId): () => void {
     const line = this.lines.get(c);
     if (line === undefined) return () => undefined;
-    const call = line.held.get(id) ?? {holdCount: 0, frames: []};
-    line.held.set(id, call);
+    const call = line.held.getOrInsertComputed(id, () => ({holdCount: 0, frames: []}));
     call.holdCount++;
     return () => {
       if (--call.holdCount > 0 || !line.held.delete(id)) return;

@@ -204,8 +204,7 @@ export class GoPrograms implements FaultedProgram, Replicas {
     const {port, recorded, clients} = this;
     const member = port.memberAt(socket.remoteAddress);
     if (member === undefined) return socket;
-    const number = clients.get(process) ?? clients.size;
-    clients.set(process, number);
+    const number = clients.getOrInsertComputed(process, () => clients.size);
     if (port.network.targetOf(socket.remoteAddress) === `${member}:${TLS_PORTS.client}`) {
       this.callCount++;
       return socket;
@@ -232,8 +231,7 @@ export class GoPrograms implements FaultedProgram, Replicas {
 
   private limit(process: UserProcess): void {
     const {port, limits, slowed} = this;
-    const limit = limits.get(process) ?? new RequestLimit();
-    limits.set(process, limit);
+    const limit = limits.getOrInsertComputed(process, () => new RequestLimit());
     if (isOfEarlierVersion({port}) || !limit.isExceeded(port.nowUs())) return;
     const rate = REQUEST_LIMIT.perSecond;
     if (!slowed.has(process)) process.say(`it keeps sending more than ${rate} messages a second, and is slowed down`);

@@ -56,8 +56,7 @@ export class OutsideHistory implements GateTap {
 
   /** The connection belongs to this process. All connections of a process are one client. */
   joined(c: number, process: number): void {
-    const origin = this.processes.get(process) ?? {};
-    this.processes.set(process, origin);
+    const origin = this.processes.getOrInsertComputed(process, () => ({}));
     this.origins.set(c, origin);
   }
 
@@ -70,8 +69,7 @@ export class OutsideHistory implements GateTap {
   }
 
   private lineOf({c, member}: CallPlace): Line {
-    const origin = this.origins.get(c) ?? {};
-    this.origins.set(c, origin);
+    const origin = this.origins.getOrInsertComputed(c, () => ({}));
     return {member, origin};
   }
 

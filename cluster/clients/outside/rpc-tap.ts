@@ -39,8 +39,7 @@ export class RpcTap implements GateTap {
 
   sent(c: number, member: string, payload: ClientPayload): void {
     if (!('id' in payload)) return;
-    const open = this.lines.get(c) ?? new Map<number, Exchange>();
-    this.lines.set(c, open);
+    const open = this.lines.getOrInsertComputed(c, () => new Map<number, Exchange>());
     const {id} = payload;
     const exchange = open.get(id);
     switch (payload.kind) {

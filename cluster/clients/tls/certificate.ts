@@ -13,9 +13,7 @@ const texts = new Map<string, string>();
 function remembered(facts: Authority | Certificate | string, make: () => string): string {
   const name = JSON.stringify(facts);
   if (texts.size >= TEXTS_MAX) texts.clear();
-  const text = texts.get(name) ?? make();
-  texts.set(name, text);
-  return text;
+  return texts.getOrInsertComputed(name, () => make());
 }
 
 export const authorityPem = (authority: Authority): string =>

@@ -78,9 +78,7 @@ export class Holders {
   }
 
   private holderOf(name: string): Holder {
-    const holder = this.holders.get(name) ?? {history: [this.issue(name, [], {})], files: undefined};
-    this.holders.set(name, holder);
-    return holder;
+    return this.holders.getOrInsertComputed(name, () => ({history: [this.issue(name, [], {})], files: undefined}));
   }
 
   private issue(name: string, earlier: Holder['history'], {notAfterMs, changesKey}: Renewal): Record<Side, Pair> {

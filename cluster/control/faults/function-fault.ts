@@ -23,7 +23,7 @@ export function matcherOf({
   oneIn,
   pick,
 }: Pick<FunctionFault, 'name' | 'oneIn' | 'pick'>): FunctionTrap['matches'] {
-  const parts = name.split(/(?<![([\]])\*/).map((part) => part.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'));
+  const parts = name.split(/(?<![([\]])\*/).map(RegExp.escape);
   const pattern = new RegExp(`^${parts.join('.*')}$`);
   return (candidate) =>
     pattern.test(candidate) &&

@@ -44,9 +44,7 @@ export function sha256Of(path: string): string | undefined {
   const stat = statSync(path, {throwIfNoEntry: false});
   if (stat?.isFile() !== true) return undefined;
   const key = `${stat.ino} ${stat.size} ${stat.mtimeMs} ${stat.ctimeMs} ${path}`;
-  const hash = hashes.get(key) ?? createHash('sha256').update(programBytes(path)).digest('hex');
-  hashes.set(key, hash);
-  return hash;
+  return hashes.getOrInsertComputed(key, () => createHash('sha256').update(programBytes(path)).digest('hex'));
 }
 
 export const otherPlaces = (): string[] => process.env[BINARIES_VARIABLE]?.split(delimiter) ?? [];

@@ -30,9 +30,7 @@ const ownFunctions = new WeakMap<GoTable, readonly GoFunction[]>();
 export function ownFunctionsOf(table: GoTable): readonly GoFunction[] {
   const isOwn = ({fullName, address}: GoFunction): boolean =>
     isOwnName(fullName) && !GENERATED.test(table.framesAt(address).at(-1)?.file ?? '');
-  const own = ownFunctions.get(table) ?? table.functions.filter(isOwn);
-  ownFunctions.set(table, own);
-  return own;
+  return ownFunctions.getOrInsertComputed(table, () => table.functions.filter(isOwn));
 }
 
 /**
@@ -100,9 +98,7 @@ export function functionSpecOfProgram(path: string): FunctionSpec | undefined {
       file?.endsWith('.go') === true && !GENERATED.test(file) && (isOwnName(fullName) || !OF_DEPENDENCY.test(file))
     );
   };
-  const spec = programFunctions.get(table) ?? {table, own: table.functions.filter(isOwn)};
-  programFunctions.set(table, spec);
-  return spec;
+  return programFunctions.getOrInsertComputed(table, () => ({table, own: table.functions.filter(isOwn)}));
 }
 
 /** Undefined: coverage is not being measured. */
@@ -201,8 +197,7 @@ export function functionsOf(build: Build, changed: readonly string[] = []): Know
     counted.push(...countedHere);
     for (const outer of new Set([...ownHere, ...countedHere])) {
       for (const inner of new Set(table.inlinedInto(outer).map(shortName))) {
-        const outers = inlinedInto.get(inner) ?? [];
-        inlinedInto.set(inner, outers);
+        const outers = inlinedInto.getOrInsert(inner, []);
         outers.push(outer.name);
       }
     }

@@ -70,9 +70,7 @@ export class GuestPrograms implements Guests {
   }
 
   machine(host: string): Machine {
-    const machine = this.machines.get(host) ?? this.world.addMachine(host);
-    this.machines.set(host, machine);
-    return machine;
+    return this.machines.getOrInsertComputed(host, () => this.world.addMachine(host));
   }
 
   start(command: GuestCommand): GuestProcess {

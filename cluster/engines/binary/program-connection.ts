@@ -194,8 +194,7 @@ export class ProgramConnection implements Connection {
   }
 
   private holdStream(id: number): () => void {
-    const held = this.heldStreams.get(id) ?? {holdCount: 0, frames: []};
-    this.heldStreams.set(id, held);
+    const held = this.heldStreams.getOrInsertComputed(id, () => ({holdCount: 0, frames: []}));
     held.holdCount++;
     return () => {
       if (--held.holdCount > 0) return;

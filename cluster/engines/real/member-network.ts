@@ -85,9 +85,9 @@ export class MemberNetwork implements NetworkFaults {
     const name = `${client}>${member}:${port}`;
     const {size} = this.clients;
     const own = this.isLimited ? `127.1.${Math.floor(size / 250)}.${1 + (size % 250)}` : RELAY_HOST;
-    const opened =
-      this.clients.get(name) ?? this.relay(own, Number(port), (connection) => this.assign(connection, client, member));
-    this.clients.set(name, opened);
+    const opened = this.clients.getOrInsertComputed(name, () =>
+      this.relay(own, Number(port), (connection) => this.assign(connection, client, member)),
+    );
     const relay = await opened;
     return `${relay.host}:${relay.port}`;
   }

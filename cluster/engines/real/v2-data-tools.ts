@@ -1,5 +1,5 @@
 // cluster/engines/real/v2-data-tools.ts: etcdctl's offline commands for data of the v2 API: `migrate` and `backup` of a real release.
-import {mkdtempSync, rmSync} from 'node:fs';
+import {mkdtempDisposableSync} from 'node:fs';
 import {dirname, join} from 'node:path';
 import {must} from '../../../base/assert.ts';
 import type {BackupSpec, MigrateSpec} from '../../port.ts';
@@ -20,13 +20,10 @@ export async function backupReal(
   spec: BackupSpec,
   binaries: Binaries,
 ): Promise<ReadonlyMap<string, Uint8Array> | string> {
-  const folder = mkdtempSync(join(dirname(dataDir), 'backup-'));
-  try {
-    const problem = await runTool(backupCommand(dataDir, folder, spec), binaries);
-    if (problem !== undefined) return problem;
-    const files = dataDirectories(() => folder);
-    return new Map(files.list('').map((path) => [path, must(files.read('', path), 'a listed file', {path})]));
-  } finally {
-    rmSync(folder, {recursive: true, force: true});
-  }
+  using temporary = mkdtempDisposableSync(join(dirname(dataDir), 'backup-'));
+  const folder = temporary.path;
+  const problem = await runTool(backupCommand(dataDir, folder, spec), binaries);
+  if (problem !== undefined) return problem;
+  const files = dataDirectories(() => folder);
+  return new Map(files.list('').map((path) => [path, must(files.read('', path), 'a listed file', {path})]));
 }

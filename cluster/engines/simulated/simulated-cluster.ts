@@ -159,8 +159,7 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
     const taps = new Map<string, PayloadTap>();
     this.network.tap = (verb, {localAddress: client, peer: {localAddress: server}}, frame) => {
       if (!server.endsWith(`:${CLIENT_PORT}`)) return;
-      const tap = taps.get(client) ?? transcript.tap(hostOf(client), hostOf(server), this.nowUs);
-      taps.set(client, tap);
+      const tap = taps.getOrInsertComputed(client, () => transcript.tap(hostOf(client), hostOf(server), this.nowUs));
       tap[verb === 'send' ? 'sent' : 'received'](clientPayloadOf(frame));
     };
   }

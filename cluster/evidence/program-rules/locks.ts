@@ -103,8 +103,7 @@ export class LockRule implements ClientRule {
 
   /** Undefined: no lock protects this key. */
   writing(key: string): LockedWrite | undefined {
-    const habit = this.habits.get(key) ?? {lock: undefined, lockedCount: 0, otherCount: 0};
-    this.habits.set(key, habit);
+    const habit = this.habits.getOrInsertComputed(key, () => ({lock: undefined, lockedCount: 0, otherCount: 0}));
     // A client that has noticed its loss may well write other keys.
     const lock =
       habit.lock === undefined

@@ -60,8 +60,7 @@ export class Outages {
   }
 
   private addSilence(member: string, span: Span): void {
-    const spans = this.silences.get(member) ?? [];
-    this.silences.set(member, spans);
+    const spans = this.silences.getOrInsert(member, []);
     spans.push(span);
   }
 

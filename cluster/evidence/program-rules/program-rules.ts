@@ -33,9 +33,10 @@ export class ProgramRules {
 
   /** `name`: of the machine of a Go program. */
   joined(c: number, process = UNKNOWN_PROCESS, name?: string): ClientCalls {
-    const calls =
-      this.byProcess.get(process) ?? new ClientCalls(new ProgramClient(name, this.nowUs), this.locks, this.operations);
-    this.byProcess.set(process, calls);
+    const calls = this.byProcess.getOrInsertComputed(
+      process,
+      () => new ClientCalls(new ProgramClient(name, this.nowUs), this.locks, this.operations),
+    );
     this.byConnection.set(c, calls);
     calls.client.connectionCount++;
     if (name === undefined) calls.client.endedUs = undefined;

@@ -144,8 +144,7 @@ const checkedPasswords = new WeakMap<ModelState, Map<string, RpcError | undefine
 
 function loginRefusal(state: ModelState, {name, password}: AuthenticateRequest): RpcError | undefined {
   const {auth} = state.parts;
-  const checked = checkedPasswords.get(state) ?? new Map<string, RpcError | undefined>();
-  checkedPasswords.set(state, checked);
+  const checked = checkedPasswords.getOrInsertComputed(state, () => new Map<string, RpcError | undefined>());
   const key = JSON.stringify([auth.enabled, auth.state.records.userOf(name), password]);
   if (!checked.has(key)) {
     const outcome = auth.checkPassword(name, password);

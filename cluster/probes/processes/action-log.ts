@@ -76,8 +76,7 @@ export class ActionLog {
   }
 
   private look({inspection, machine, binary}: Examined, atUs: number, sinceLastUs = LOOK_EVERY_US): void {
-    const looks = this.looks.get(inspection) ?? [];
-    this.looks.set(inspection, looks);
+    const looks = this.looks.getOrInsert(inspection, []);
     if (atUs < (looks.at(-1)?.atUs ?? Number.NEGATIVE_INFINITY) + sinceLastUs) return;
     const goroutines = inspection.goroutines();
     if (goroutines === undefined) return;

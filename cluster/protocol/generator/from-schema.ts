@@ -76,9 +76,7 @@ class SchemaArbitraries {
 
   message(type: string, depth: number): fc.Arbitrary<Plain> {
     const name = `${type} ${depth}`;
-    const made = this.messages.get(name) ?? this.makeMessage(type, depth);
-    this.messages.set(name, made);
-    return made;
+    return this.messages.getOrInsertComputed(name, () => this.makeMessage(type, depth));
   }
 
   private makeMessage(type: string, depth: number): fc.Arbitrary<Plain> {

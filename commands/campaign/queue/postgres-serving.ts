@@ -1,6 +1,6 @@
 // commands/campaign/queue/postgres-serving.ts: what a worker does: makes the runs of the campaigns in a database, the
 // oldest campaign first.
-import {mkdtempSync, rmSync} from 'node:fs';
+import {mkdtempDisposableSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {setTimeout as sleep} from 'node:timers/promises';
@@ -83,23 +83,20 @@ export async function serveCampaigns(
 
 async function serveCampaign(database: Database, offered: Offered, options: ServingOptions): Promise<void> {
   const {stopper, onResult} = options;
-  const folder = mkdtempSync(join(tmpdir(), 'etcdsim-worker-'));
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'etcdsim-worker-'));
+  const folder = temporary.path;
+  const {spec, local} = acceptCampaign(offered, options.own, folder);
+  const queue = new PostgresQueue(database, offered.key, spec);
   try {
-    const {spec, local} = acceptCampaign(offered, options.own, folder);
-    const queue = new PostgresQueue(database, offered.key, spec);
-    try {
-      options.onCampaign(spec);
-      await work(queue, {
-        threadCount: options.threadCountFor(spec),
-        local,
-        stop: () => stopper.reason !== undefined,
-        abandon: AbortSignal.any([stopper.abandon, queue.ended]),
-        onResult,
-      });
-    } finally {
-      await queue.close();
-    }
+    options.onCampaign(spec);
+    await work(queue, {
+      threadCount: options.threadCountFor(spec),
+      local,
+      stop: () => stopper.reason !== undefined,
+      abandon: AbortSignal.any([stopper.abandon, queue.ended]),
+      onResult,
+    });
   } finally {
-    rmSync(folder, {recursive: true, force: true});
+    await queue.close();
   }
 }

@@ -65,14 +65,12 @@ class TokenBorder {
   inward(text: string): string {
     const {known} = this;
     if (known.size === KNOWN_MAX) known.clear();
-    const token =
-      known.get(text) ??
+    return known.getOrInsertComputed(text, () =>
       text.replace(JWT, (_all, head: string, claims: string, signature: string) =>
         // The keys of etcdsim are public, so an invalid token loses its signature.
         this.isValid(head, claims, signature) ? this.signed(this.own, claims) : `${head}.${claims}.`,
-      );
-    known.set(text, token);
-    return token;
+      ),
+    );
   }
 
   outward = (token: string): string =>

@@ -121,9 +121,7 @@ function eventsIn(lines: SqueezedLines, hits: readonly Hit[], headCount: number)
 function ofMember<T>(items: Map<string | undefined, T>, {text}: Entry, create: (member: string | undefined) => T): T {
   const named = memberOf(text);
   const member = items.size < MEMBERS_MAX || items.has(named) ? named : undefined;
-  const item = items.get(member) ?? create(member);
-  items.set(member, item);
-  return item;
+  return items.getOrInsertComputed(member, () => create(member));
 }
 
 /** Throws InputError. */

@@ -76,24 +76,21 @@ export class Comparison {
 
   dropped(kept: Side, other: Side): Dropped {
     const pair = this.pairOf(kept, other);
-    const result = this.results.get(pair) ?? (kept === other ? NOTHING : this.compared(kept, other));
-    this.results.set(pair, result);
-    return result;
+    return this.results.getOrInsertComputed(pair, () => (kept === other ? NOTHING : this.compared(kept, other)));
   }
 
   /** Are these files of no present member only an earlier state of the kept side, from before its restore? */
   isOriginOf(kept: Side, other: Side): boolean {
     const pair = this.pairOf(kept, other);
-    const result = this.origins.get(pair) ?? (other.isApart && isRestoredFrom(kept, this.versionsOf(kept), other));
-    this.origins.set(pair, result);
-    return result;
+    return this.origins.getOrInsertComputed(
+      pair,
+      () => other.isApart && isRestoredFrom(kept, this.versionsOf(kept), other),
+    );
   }
 
   versionsOf(side: Side, index: number = side.replays.lastIndex): Versions {
     const place = [this.sides.indexOf(side), side.state.log.lastChange(0, index)].join();
-    const versions = this.versions.get(place) ?? readSide(side, index, versionsIn);
-    this.versions.set(place, versions);
-    return versions;
+    return this.versions.getOrInsertComputed(place, () => readSide(side, index, versionsIn));
   }
 
   private pairOf(kept: Side, other: Side): string {

@@ -54,8 +54,7 @@ export class Replays {
 
   contentsAt(base: Base, to: number): Contents | undefined {
     const index = this.log.lastChange(base.index, to);
-    const known = this.known.get(base) ?? new Map<number, Contents | undefined>();
-    this.known.set(base, known);
+    const known = this.known.getOrInsertComputed(base, () => new Map<number, Contents | undefined>());
     if (!known.has(index)) known.set(index, this.readAt(base, index, contentsIn));
     return known.get(index);
   }

@@ -22,8 +22,7 @@ export function appliedTwice({steps}: Seen, {topic, lostWrite, untilUs}: Subject
   const writes = new Map<string, Applied[]>();
   for (const second of steps.changes.all) {
     if (second.kind !== 'applied' || second.atUs > untilUs || changedKeys(second).length === 0) continue;
-    const earlier = writes.get(second.member) ?? [];
-    writes.set(second.member, earlier);
+    const earlier = writes.getOrInsert(second.member, []);
     const at = earlier.findLastIndex(({index, entry}) => index === second.index && entry.term === second.entry.term);
     const first = earlier[at];
     if (first !== undefined && second.revision > first.revision && findsEffectOf(earlier.slice(at), second))

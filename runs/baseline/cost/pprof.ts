@@ -19,12 +19,12 @@ export function profileOf(measure: Measure, byStack: ByStack): Buffer {
   const locations = new Map<string, Location>();
   const idOf = ({name, file, line}: GoFrame): number => {
     const fields = {name: strings.dedup(name), filename: strings.dedup(file)};
-    const own = functions.get(name) ?? new GoFunction({id: functions.size + 1, ...fields});
-    functions.set(name, own);
+    const own = functions.getOrInsertComputed(name, () => new GoFunction({id: functions.size + 1, ...fields}));
     const key = `${name} ${line}`;
-    const location =
-      locations.get(key) ?? new Location({id: locations.size + 1, line: [new Line({functionId: own.id, line})]});
-    locations.set(key, location);
+    const location = locations.getOrInsertComputed(
+      key,
+      () => new Location({id: locations.size + 1, line: [new Line({functionId: own.id, line})]}),
+    );
     return Number(location.id);
   };
   // As in Go's profiles, the caller of the runtime has allocated.

@@ -237,9 +237,7 @@ export class Lab {
     };
     const allowed = (moves: readonly Move[]): Move[] =>
       moves.map((move) => {
-        const own = filtered.get(move) ?? allowedMove(move);
-        filtered.set(move, own);
-        return own;
+        return filtered.getOrInsertComputed(move, () => allowedMove(move));
       });
     this.clusters.set(clusterOf(draft), {plan, allowed});
     return {plan, allowed};

@@ -107,9 +107,7 @@ const ownFiles = new WeakMap<GoTable, ReadonlySet<string>>();
 export function ownFilesOf(build: Build): ReadonlySet<string> {
   const functions = functionSpecOf(locateBuild(build));
   if (functions === undefined) return new Set();
-  const files = ownFiles.get(functions.table) ?? new Set(filesOf(functions));
-  ownFiles.set(functions.table, files);
-  return files;
+  return ownFiles.getOrInsertComputed(functions.table, () => new Set(filesOf(functions)));
 }
 
 const byName = (lines: readonly Line[]): Places => new Map(lines.map((line) => [line.name, line]));

@@ -187,8 +187,9 @@ const gatewayRoutes = new Map<string, readonly string[]>();
 function routesOf(listener: Listener, build: Build): readonly string[] {
   if (listener === 'peer') return PEER_ROUTES;
   if (listener === 'metrics') return ['/metrics', '/health', '/livez', '/unknown'];
-  const ofGateway = gatewayRoutes.get(build.sha256) ?? gatewayRoutesOf(locateBuild(build)).map(({route}) => route);
-  gatewayRoutes.set(build.sha256, ofGateway);
+  const ofGateway = gatewayRoutes.getOrInsertComputed(build.sha256, () =>
+    gatewayRoutesOf(locateBuild(build)).map(({route}) => route),
+  );
   return [...CLIENT_ROUTES, ...ofGateway];
 }
 

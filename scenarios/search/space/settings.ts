@@ -117,14 +117,12 @@ const beyondModel = new Map<string, Flags[]>();
 
 /** For the search, whose own table has the flags of the model. Limits are left out, because no check could know them. */
 export function optionsBeyondModel(release: string, build: Build): Flags[] {
-  const options =
-    beyondModel.get(build.sha256) ??
+  return beyondModel.getOrInsertComputed(build.sha256, () =>
     optionsOfMembers(flagsInHelp(build))
       .filter(({isLimit}) => isLimit !== true)
       .map(({of, name, value}): Flags => (of === 'gate' ? {'feature-gates': `${name}=${value}`} : {[name]: value}))
-      .filter((flags) => Object.keys(splitUnsimulated(release, flags).others).length > 0);
-  beyondModel.set(build.sha256, options);
-  return options;
+      .filter((flags) => Object.keys(splitUnsimulated(release, flags).others).length > 0),
+  );
 }
 
 /** The longest of its timers; 0: it has none. */

@@ -225,9 +225,7 @@ const made = new Map<string, ReturnType<Topic['make']>>();
 
 function drawerOf(name: TopicName, features: Features): ReturnType<Topic['make']> {
   const key = `${name} ${JSON.stringify(features)}`;
-  const drawer = made.get(key) ?? TOPICS[name].make(features);
-  made.set(key, drawer);
-  return drawer;
+  return made.getOrInsertComputed(key, () => TOPICS[name].make(features));
 }
 
 /** Returns what draws about that many requests. */

@@ -59,8 +59,7 @@ function edit(random: Random, bolt: BoltFile, model: Model, countMax: number): v
     }
     const tree = bolt.createBucket(name);
     if (random.below(2) === 0) tree.fillPercent = 90;
-    const entries = model.get(name) ?? new Map<string, string>();
-    model.set(name, entries);
+    const entries = model.getOrInsertComputed(name, () => new Map<string, string>());
     if (random.below(10) < (deleting ? 9 : 2)) {
       const found: {key: string; value: Uint8Array}[] = [];
       tree.collect(randomKey(random), undefined, 1 + random.below(40), found);

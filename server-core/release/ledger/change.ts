@@ -70,8 +70,7 @@ const known = new WeakMap<Changes, Map<string, object>>();
 export function switchesOf<Table extends Changes>(table: Table, release: string): Switches<Table> {
   const found = known.get(table)?.get(release);
   if (found !== undefined) return found as Switches<Table>;
-  const byRelease = known.get(table) ?? new Map<string, object>();
-  known.set(table, byRelease);
+  const byRelease = known.getOrInsertComputed(table, () => new Map<string, object>());
   const simulated = Object.entries(table).filter(([, {notSimulated}]) => notSimulated === undefined);
   const made = Object.freeze(Object.fromEntries(simulated.map(([name, change]) => [name, isOn(change, release)])));
   byRelease.set(release, made);

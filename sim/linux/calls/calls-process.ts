@@ -46,8 +46,7 @@ const futex: Handler = (thread, [address, operation, value, timeout]) => {
 
 function* waitOnFutex(thread: Thread, address: number, timeoutUs: number): Fiber<number> {
   const {futexes} = thread.process;
-  const waiters = futexes.get(address) ?? [];
-  futexes.set(address, waiters);
+  const waiters = futexes.getOrInsert(address, []);
   waiters.push(thread);
   const result = yield* thread.block(timeoutUs);
   removeItem(waiters, thread);

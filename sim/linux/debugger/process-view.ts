@@ -29,8 +29,7 @@ export class ProcessView {
 
   register(tid: number, {set, offset, bytes}: ShownRegister): Buffer {
     const key = `${tid} ${set}`;
-    const values = this.sets.get(key) ?? this.readSet(tid, set);
-    this.sets.set(key, values);
+    const values = this.sets.getOrInsertComputed(key, () => this.readSet(tid, set));
     return values.subarray(offset, offset + bytes);
   }
 

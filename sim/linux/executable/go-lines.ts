@@ -28,8 +28,7 @@ export class GoLines {
     this.table = table;
     for (const one of functions) {
       for (const file of table.filesOf(one)) {
-        const inFile = this.byFile.get(file) ?? [];
-        this.byFile.set(file, inFile);
+        const inFile = this.byFile.getOrInsert(file, []);
         inFile.push(one);
       }
     }
@@ -71,8 +70,7 @@ export class GoLines {
         for (const {name, line} of framesAt(address).filter((frame) => frame.file === file)) {
           if (seen.has(line)) continue;
           seen.add(line);
-          const code = lines.get(line) ?? {name, containers: new Set(), addresses: []};
-          lines.set(line, code);
+          const code = lines.getOrInsertComputed(line, () => ({name, containers: new Set(), addresses: []}));
           code.containers.add(one.name);
           if (blocks !== undefined) code.addresses.push(address);
         }

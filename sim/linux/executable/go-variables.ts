@@ -36,9 +36,7 @@ function read({file}: GoTable): ReadonlyMap<string, number> {
 
 /** Their addresses, by names such as `wal.SegmentSizeBytes`. A stripped program has none. */
 export function integersIn(table: GoTable): ReadonlyMap<string, number> {
-  const found = known.get(table) ?? read(table);
-  known.set(table, found);
-  return found;
+  return known.getOrInsertComputed(table, () => read(table));
 }
 
 export function integersOf(path: string): ReadonlyMap<string, number> {

@@ -11,8 +11,7 @@ const kept = new Map<string, Buffer>();
 export function programBytes(path: string): Buffer {
   const {ino, size, mtimeMs, ctimeMs} = statSync(path);
   const key = `${ino} ${size} ${mtimeMs} ${ctimeMs} ${path}`;
-  const bytes = kept.get(key) ?? readFileSync(path);
-  kept.set(key, bytes);
+  const bytes = kept.getOrInsertComputed(key, () => readFileSync(path));
   if (kept.size > FILES_KEPT) kept.delete(kept.keys().next().value ?? '');
   return bytes;
 }

@@ -61,8 +61,7 @@ const stacksOfTables = new WeakMap<GoTable, Map<string, readonly GoFrame[]>>();
 
 /** Go has expanded inlined calls already. `key`: the bytes of the return addresses. */
 function stackOf(table: GoTable, key: string): readonly GoFrame[] {
-  const stacks = stacksOfTables.get(table) ?? new Map<string, readonly GoFrame[]>();
-  stacksOfTables.set(table, stacks);
+  const stacks = stacksOfTables.getOrInsertComputed(table, () => new Map<string, readonly GoFrame[]>());
   const known = stacks.get(key);
   if (known !== undefined) return known;
   const bytes = Buffer.from(key, 'latin1');

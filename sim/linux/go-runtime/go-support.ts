@@ -81,7 +81,5 @@ function partsOf(table: GoTable): GoPart[] {
 /** `table`: undefined if it cannot be read. */
 export function unrecognisedParts(table: GoTable | undefined): readonly GoPart[] {
   if (table === undefined) return ['go-functions'];
-  const parts = known.get(table) ?? partsOf(table);
-  known.set(table, parts);
-  return parts;
+  return known.getOrInsertComputed(table, () => partsOf(table));
 }

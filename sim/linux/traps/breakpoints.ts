@@ -82,9 +82,9 @@ export class Breakpoints implements CoveredCode, ThreadTraps {
     this.traps = armed;
     this.sites = new Map();
     for (const trap of armed) {
-      const functions =
-        this.matching.get(trap) ?? [...this.own, ...this.loggers].filter(({name}) => trap.matches(name));
-      this.matching.set(trap, functions);
+      const functions = this.matching.getOrInsertComputed(trap, () =>
+        [...this.own, ...this.loggers].filter(({name}) => trap.matches(name)),
+      );
       for (const one of functions)
         this.sites.set(one.address, [...(this.sites.get(one.address) ?? []), {function: one, trap}]);
     }

@@ -19,22 +19,18 @@ const knownPlaces = new WeakMap<Functions, Map<string, StallPlace>>();
 const knownLines = new WeakMap<Functions, GoLines>();
 
 function locksOf({table, own}: FunctionSpec): readonly StallPlace[] {
-  const places =
-    knownLocks.get(own) ??
+  return knownLocks.getOrInsertComputed(own, () =>
     own.flatMap((one) =>
       synchronizationsIn(table, one).flatMap((address, index) =>
         table.isSafePoint(one, address) ? [{name: `${one.name}#${index + 1}`, addresses: [address]}] : [],
       ),
-    );
-  knownLocks.set(own, places);
-  return places;
+    ),
+  );
 }
 
 /** Of the program's own functions. */
 export function ownLinesOf({table, own}: FunctionSpec): GoLines {
-  const lines = knownLines.get(own) ?? new GoLines(table, own);
-  knownLines.set(own, lines);
-  return lines;
+  return knownLines.getOrInsertComputed(own, () => new GoLines(table, own));
 }
 
 export const nameOfLine = ({file, line}: {readonly file: string; readonly line: number}): string => `${file}:${line}`;
@@ -66,11 +62,9 @@ function addressesOfLine(functions: FunctionSpec, name: string): number[] {
 /** Lines without code are left out. */
 export function stallPlacesOf(functions: FunctionSpec, at: StallTrap['at']): readonly StallPlace[] {
   if (at === 'locks') return locksOf(functions);
-  const known = knownPlaces.get(functions.own) ?? new Map<string, StallPlace>();
-  knownPlaces.set(functions.own, known);
+  const known = knownPlaces.getOrInsertComputed(functions.own, () => new Map<string, StallPlace>());
   return [...new Set(at)].flatMap((name) => {
-    const place = known.get(name) ?? {name, addresses: addressesOfLine(functions, name)};
-    known.set(name, place);
+    const place = known.getOrInsertComputed(name, () => ({name, addresses: addressesOfLine(functions, name)}));
     return place.addresses.length > 0 ? [place] : [];
   });
 }

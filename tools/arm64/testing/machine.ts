@@ -1,7 +1,7 @@
 // tools/arm64/testing/machine.ts: runs a shell script in an emulated arm64 computer, whose parts .ci/install-arm64-machine
 // installs. It has no network. As on most desktops, the user is not root, and Yama lets a process trace only its children.
 import {execFile, execFileSync} from 'node:child_process';
-import {appendFileSync, copyFileSync, cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
+import {appendFileSync, copyFileSync, cpSync, mkdirSync, mkdtempDisposableSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {promisify} from 'node:util';
@@ -67,23 +67,20 @@ export async function runInMachine(
   task: Task,
   signal?: AbortSignal,
 ): Promise<string> {
-  const folder = mkdtempSync(join(tmpdir(), 'etcdsim-arm64-'));
-  try {
-    const hardware = ['-machine', 'virt', '-cpu', cpu, '-m', '6G', '-nic', 'none', '-nodefaults', '-no-reboot'];
-    const boot = ['-kernel', join(parts, kernel), '-initrd', writeImage(parts, task, folder)];
-    const console = ['-display', 'none', '-serial', 'stdio', '-append', 'quiet loglevel=1 panic=-1 mitigations=off'];
-    const {stdout} = await promisify(execFile)('qemu-system-aarch64', [...hardware, ...boot, ...console], {
-      maxBuffer: 2 ** 28,
-      ...(signal && {signal}),
-    });
-    const [printed = '', result = ''] = stdout.replaceAll('\r', '').split(RESULT);
-    const [status, ...archive] = result.trim().split('\n');
-    mkdirSync(task.out, {recursive: true});
-    if (archive.length > 0)
-      execFileSync('tar', ['-xz', '-C', task.out], {input: Buffer.from(archive.join(''), 'base64')});
-    if (status !== '0') throw new Error(`on ${cpu}, the script has failed after this output:\n${printed}`);
-    return printed;
-  } finally {
-    rmSync(folder, {recursive: true, force: true});
-  }
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'etcdsim-arm64-'));
+  const folder = temporary.path;
+  const hardware = ['-machine', 'virt', '-cpu', cpu, '-m', '6G', '-nic', 'none', '-nodefaults', '-no-reboot'];
+  const boot = ['-kernel', join(parts, kernel), '-initrd', writeImage(parts, task, folder)];
+  const console = ['-display', 'none', '-serial', 'stdio', '-append', 'quiet loglevel=1 panic=-1 mitigations=off'];
+  const {stdout} = await promisify(execFile)('qemu-system-aarch64', [...hardware, ...boot, ...console], {
+    maxBuffer: 2 ** 28,
+    ...(signal && {signal}),
+  });
+  const [printed = '', result = ''] = stdout.replaceAll('\r', '').split(RESULT);
+  const [status, ...archive] = result.trim().split('\n');
+  mkdirSync(task.out, {recursive: true});
+  if (archive.length > 0)
+    execFileSync('tar', ['-xz', '-C', task.out], {input: Buffer.from(archive.join(''), 'base64')});
+  if (status !== '0') throw new Error(`on ${cpu}, the script has failed after this output:\n${printed}`);
+  return printed;
 }

@@ -30,10 +30,9 @@ export class Terminal {
 
   /** Each runs only once. A printed command must work as its treatment says. */
   outputOf(report: string | Executed): string {
-    const output =
-      this.reports.get(report) ?? (typeof report === 'string' ? this.run(report).output : this.paste(report));
-    this.reports.set(report, output);
-    return output;
+    return this.reports.getOrInsertComputed(report, () =>
+      typeof report === 'string' ? this.run(report).output : this.paste(report),
+    );
   }
 
   private paste({report, like, complete = (command) => command, exitCode, prints}: Executed): string {

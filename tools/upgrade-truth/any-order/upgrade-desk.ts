@@ -65,10 +65,10 @@ export class UpgradeDesk implements Workplace {
   }
 
   shellOf(machine: RealMachine): Shell {
-    const shell =
-      this.shells.get(machine) ?? new Shell(this.cluster, machine, this.script, this.tools, ETCDCTL_SECONDS);
-    this.shells.set(machine, shell);
-    return shell;
+    return this.shells.getOrInsertComputed(
+      machine,
+      () => new Shell(this.cluster, machine, this.script, this.tools, ETCDCTL_SECONDS),
+    );
   }
 
   close(): void {

@@ -64,9 +64,7 @@ export class Desk implements Workplace {
   shellOf(machine: RealMachine): Shell {
     const {cluster, script} = this;
     const tools = cluster.folderOf(machine.release);
-    const shell = this.shells.get(machine) ?? new Shell(cluster, machine, script, tools, ETCDCTL_SECONDS);
-    this.shells.set(machine, shell);
-    return shell;
+    return this.shells.getOrInsertComputed(machine, () => new Shell(cluster, machine, script, tools, ETCDCTL_SECONDS));
   }
 
   close(): void {

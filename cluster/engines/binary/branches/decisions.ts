@@ -32,9 +32,7 @@ const known = new WeakMap<GoTable, readonly Decision[]>();
 
 /** Empty before 3.5, and for other processors than x86-64. It takes seconds. */
 export function decisionsOf(table: GoTable): readonly Decision[] {
-  const decisions = known.get(table) ?? find(table);
-  known.set(table, decisions);
-  return decisions;
+  return known.getOrInsertComputed(table, () => find(table));
 }
 
 /** For those that are not known: the addresses that show them, each named by its ids. One can show a branch and its first call. */

@@ -65,9 +65,7 @@ export class EtcdFunction {
 
   /** The innermost first. */
   framesOf(instruction: Instruction): readonly GoFrame[] {
-    const frames = this.frames.get(instruction) ?? this.source(this.function.address + instruction.at);
-    this.frames.set(instruction, frames);
-    return frames;
+    return this.frames.getOrInsertComputed(instruction, () => this.source(this.function.address + instruction.at));
   }
 
   withoutSpills({instructions}: FlowBlock): Instruction[] {

@@ -64,9 +64,7 @@ const known = new Map<string, KeyObject>();
 
 export function derivedKey(kind: KeyKind, label: string): KeyObject {
   const name = `${kind} ${label}`;
-  const key = known.get(name) ?? (typeof kind === 'number' ? rsaKey(name, kind) : curveKey(name, kind));
-  known.set(name, key);
-  return key;
+  return known.getOrInsertComputed(name, () => (typeof kind === 'number' ? rsaKey(name, kind) : curveKey(name, kind)));
 }
 
 export function signatureOf(message: Uint8Array, hash: string, key: KeyObject): Uint8Array {

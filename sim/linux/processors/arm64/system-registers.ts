@@ -36,9 +36,7 @@ const known = new WeakMap<ProgramFile, readonly Code[]>();
 
 /** All instructions have one length, so none is missed. Shared libraries keep theirs. */
 export function systemRegisterPatches(file: ProgramFile): readonly Code[] {
-  const patches = known.get(file) ?? findReadings(file);
-  known.set(file, patches);
-  return patches;
+  return known.getOrInsertComputed(file, () => findReadings(file));
 }
 
 function findReadings(file: ProgramFile): Code[] {
