@@ -151,6 +151,7 @@ const finding = z.strictObject({
   error: optional(z.string()),
   detail: optional(z.string()),
   reason: optional(z.string()),
+  needsNoCertificate: optional(z.boolean()),
   linearizations: optional(z.array(z.array(count))),
   stack: optional(z.string()),
   accesses: optional(z.array(z.strictObject({kind: z.enum(['read', 'write']), stack: stackSchema}))),

@@ -7,6 +7,7 @@ import {z} from 'zod';
 import {must} from '../base/assert.ts';
 import {isCasePath} from '../base/case-path.ts';
 import {fingerprintOf} from '../base/host/fingerprint.ts';
+import {WITHHELD_RUNS} from '../base/withheld-runs.ts';
 import {EXPERIMENTS} from '../cluster/probes/experiments/experiment-schema.ts';
 import {buildOverride, buildsIn, choiceOf, type PlanOverride, planFileIn} from '../history/overrides.ts';
 import {COST} from '../reports/baseline/cost-summary.ts';
@@ -196,6 +197,22 @@ export function firstSeedOf(id: string): number {
 /** Each later seed has this part of the targets that take turns. */
 const TURN_PARTS = 8;
 
+type Ordered = Pick<CampaignSpec, 'targets' | 'seeds' | 'shard'>;
+
+const orderOfAllShards = (spec: Ordered): RunOrder => new RunOrder({...spec, shard: {index: 1, count: 1}});
+
+/** The key under which a withheld run is stored: its number in the campaign, in place of its scenario and seed. */
+export const withheldKeyOf = (spec: Ordered, run: RunKey): RunKey => ({
+  scenario: WITHHELD_RUNS,
+  seed: must(orderOfAllShards(spec).numberOf(run), 'it is a run of the campaign'),
+});
+
+/** The run for which such a key stands. Any other key stays as it is. */
+export function realKeyOf(spec: Ordered, run: RunKey): RunKey {
+  if (run.scenario !== WITHHELD_RUNS || !Number.isSafeInteger(run.seed) || run.seed < 0) return run;
+  return orderOfAllShards(spec).at(run.seed);
+}
+
 /**
  * The runs of one shard, numbered from 0; schedule/ decides when each starts. Shard 3/16 has the third seed and every 16th
  * after it. The first seed of the campaign runs on all targets. Later seeds have only the next few of those that take
@@ -204,7 +221,7 @@ const TURN_PARTS = 8;
 export class RunOrder {
   /** Infinity if the seeds have no end. */
   readonly count: number;
-  private readonly targets: Targets;
+  private readonly spec: Ordered;
   private readonly steady: Targets;
   private readonly inTurns: Targets;
   private readonly turnCount: number;
@@ -215,8 +232,9 @@ export class RunOrder {
   private readonly length: number;
   private readonly extraCount: number;
 
-  constructor({targets, seeds, shard}: Pick<CampaignSpec, 'targets' | 'seeds' | 'shard'>) {
-    this.targets = targets;
+  constructor(spec: Ordered) {
+    const {targets, seeds, shard} = spec;
+    this.spec = spec;
     this.steady = targets.filter(({takesTurns}) => takesTurns !== true);
     this.inTurns = targets.filter(({takesTurns}) => takesTurns === true);
     this.turnCount = Math.ceil(this.inTurns.length / TURN_PARTS);
@@ -239,7 +257,8 @@ export class RunOrder {
   }
 
   /** Undefined: it is no run of this shard. */
-  numberOf(run: RunKey): number | undefined {
+  numberOf(key: RunKey): number | undefined {
+    const run = realKeyOf(this.spec, key);
     const round = (run.seed - this.first) / this.step;
     if (!Number.isInteger(round) || round < 0) return undefined;
     const place = this.targetsOf(run.seed).findIndex(
@@ -266,7 +285,7 @@ export class RunOrder {
 
   private targetsOf(seed: number): Targets {
     const {inTurns, turnCount} = this;
-    if (seed === this.campaignFirst || turnCount === 0) return this.targets;
+    if (seed === this.campaignFirst || turnCount === 0) return this.spec.targets;
     const from = ((seed - this.campaignFirst - 1) * turnCount) % inTurns.length;
     const due = inTurns.slice(from, from + turnCount);
     return [...this.steady, ...due, ...inTurns.slice(0, turnCount - due.length)];

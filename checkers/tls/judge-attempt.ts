@@ -59,7 +59,9 @@ function judgeAdmitted(tls: TlsSettings, attempt: Attempt, result: Result, aroun
   if (isServed(attempt, result) || (request === 'gateway' && around.hasGatewayPaused)) return [];
   // No fault makes a member send an alert. A rotation can, between the reads of the certificate and of its key.
   const isRejected = result.errorKind === 'tls-alert' && around.serials.length === 1;
-  return around.isCalm || isRejected ? [finding('admitted-caller-not-served', facts)] : [];
+  if (!around.isCalm && !isRejected) return [];
+  const isBlocked = around.mayBeBlocked === true && listener.side !== undefined && result.status === 0 && !isRejected;
+  return [finding('admitted-caller-not-served', {...facts, ...(isBlocked && {needsNoCertificate: true})})];
 }
 
 export function judgeAttempt(tls: TlsSettings, attempt: Attempt, result: Result, around: Circumstances): Finding[] {

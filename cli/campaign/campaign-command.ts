@@ -33,6 +33,7 @@ import {readStoredPlans, type StoredPlan} from '../../runs/state/stored-plans.ts
 import {Stopper} from '../../runs/stopper.ts';
 import {exitCodeOfOutcome} from '../exit-code.ts';
 import {parseJobs} from '../options/jobs.ts';
+import {userCommand} from '../options/user-words.ts';
 import {pauseBusy} from '../output/busy.ts';
 import {programName} from '../program-name.ts';
 import {reproduceLine} from '../run/reproduce.ts';
@@ -40,6 +41,7 @@ import {campaignLog, headLine} from './campaign-log.ts';
 import {type CampaignQueue, connectQueue, workerLine} from './campaign-queue.ts';
 import {type SpecArguments, type WantedCampaign, wantedCampaign} from './campaign-spec.ts';
 import {failOnOf} from './fail-on.ts';
+import {privateCommand} from './private-command.ts';
 
 /** The options as commander returns them. */
 export interface CampaignArguments extends SpecArguments {
@@ -100,11 +102,24 @@ export async function campaignCommand(
     // The merge puts it into the state, and may lack the binary.
     if (build !== undefined && tonight.shard.count > 1 && tonight.shard.index === 1)
       copyBuild(build, join(out, BUILD_FOLDER));
-    return await runIn(claimed, {...wanted, earlier, stored, threadCount, startedMs, isReview}, given, queue);
+    return await runIn(
+      withPrivateCommand(claimed),
+      {...wanted, earlier, stored, threadCount, startedMs, isReview},
+      given,
+      queue,
+    );
   } finally {
     release?.();
     await queue?.close();
   }
+}
+
+/** With a secret, the encrypted record serves better. */
+function withPrivateCommand({file, ...claimed}: ClaimedFolder): ClaimedFolder {
+  const {spec} = file;
+  if (spec.secrecy === undefined || spec.secrecy.secret !== undefined) return {...claimed, file};
+  const command = privateCommand(programName(), process.argv.slice(2), spec, userCommand());
+  return {...claimed, file: {...file, privateCommand: command}};
 }
 
 /** Experiments need both on every machine that makes them. */

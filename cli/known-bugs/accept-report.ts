@@ -51,9 +51,11 @@ export async function linesForReport(folder: string, hash: boolean): Promise<str
   const secrets = [...found.causes, ...found.waiting].filter((group) => severityOfCause(group) === 'security');
   const withheld = secrets.filter(({counts}) => counts.some(({like}) => isWithheld(like.finding)));
   if (!hash && withheld.length < secrets.length)
-    console.error('warning: these lines name a possible vulnerability. For a public repository, use --hash.');
+    console.error(
+      'warning: these lines name a possible vulnerability. For a public repository, use --hash with ETCDSIM_SECRET.',
+    );
   if (withheld.some(({name}) => hash || name === WITHHELD))
-    console.error('warning: a withheld cause gets no line. Repeat its run on your own machine, and accept that.');
+    console.error('warning: a withheld cause gets no line. If its job has ETCDSIM_SECRET, accept it by its name.');
   else if (lines.length === 0) console.error(`${folder} has no failure that is not accepted already.`);
   return lines;
 }

@@ -53,7 +53,10 @@ export function addKnownBugs(program: Command, exits: Exits): void {
     .command('accept')
     .description('print the lines for an --accept file that tolerate the failure of a run, or all of a campaign')
     .addArgument(recordArgument('the record of a run, or the output folder of a campaign'))
-    .option('--hash', 'print hashes in place of names, so that a public repository reveals nothing')
+    .option(
+      '--hash',
+      'print hashes in place of names; that of a vulnerability needs ETCDSIM_SECRET, and reveals nothing',
+    )
     .action(
       exits(async (path: string, given) =>
         (await import('./known-bugs-accept.ts')).knownBugsAcceptCommand(path, given),

@@ -1,4 +1,5 @@
 // history/findings/finding.ts: what a check reports: a rule and its fields. The sentence is made from them, and only people read it.
+import {isBeforeCertificate} from './before-certificate.ts';
 import type {CheckName} from './checks.ts';
 import type {ExcuseName} from './excuses.ts';
 import type {Evidence, FindingKind, Rule, Subject} from './rule.ts';
@@ -38,6 +39,7 @@ const KEPT = [
   'error',
   'detail',
   'reason',
+  'needsNoCertificate',
   'linearizations',
   'stack',
   'accesses',
@@ -59,6 +61,7 @@ export function finding<Name extends RuleName>(name: Name, facts: FactsOf<Name> 
     ...Object.fromEntries(kept),
     ...(detail === undefined ? {} : {detail}),
     ...(rpc === undefined ? {} : {rpc}),
+    ...(isBeforeCertificate(rule.check, facts.stack) && {needsNoCertificate: true}),
   };
 }
 

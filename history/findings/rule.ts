@@ -34,6 +34,8 @@ export interface Subject {
   readonly detail?: string | undefined;
   /** How a response differs from the model's, whichever request shows it. Names of causes contain it too. */
   readonly reason?: string | undefined;
+  /** A caller of a TLS listener has caused it, or could have, before any certificate was accepted. */
+  readonly needsNoCertificate?: boolean | undefined;
 }
 
 /** Facts that are numbers, and facts that are names. */

@@ -27,6 +27,7 @@ export type Identity = Pick<
   | 'member'
   | 'program'
   | 'accesses'
+  | 'needsNoCertificate'
 >;
 
 const LISTED_FRAMES_MAX = 12;
@@ -47,8 +48,9 @@ export function identityOf({
   member,
   program,
   accesses,
+  needsNoCertificate,
 }: Identity): Identity {
-  const fields = {step, rpc, expectation, error, detail, reason, watch, excuse, member, program};
+  const fields = {step, rpc, expectation, error, detail, reason, watch, excuse, member, program, needsNoCertificate};
   const known = Object.entries(fields).filter(([, value]) => value !== undefined);
   const innermost = accesses?.map(({kind, stack}) => ({kind, stack: stack.slice(0, LISTED_FRAMES_MAX)}));
   return {rule, check, message, ...Object.fromEntries(known), ...(innermost && {accesses: innermost})};

@@ -1,5 +1,7 @@
 import {expect, test} from 'vitest';
+import {finding} from './finding.ts';
 import {RULES} from './rules.ts';
+import {identityOf} from './same-failure.ts';
 import {severityOf} from './severity.ts';
 
 const DENIED = 'PermissionDenied: etcdserver: permission denied';
@@ -26,7 +28,25 @@ test.each([
   ['cache-not-ready', {program: 'clientv3', detail: 'cache'}, 'minor'],
   ['goroutines-leak', {}, 'minor'],
   ['panic-recovered', {}, 'minor'],
+  ['half-request-kept', {}, 'minor'],
+  ['half-request-kept', {needsNoCertificate: true}, 'security'],
+  ['member-exited', {needsNoCertificate: true}, 'security'],
+  ['intermediary-exited', {program: 'grpc-proxy', needsNoCertificate: true}, 'minor'],
   ['response-differs', {reason: 'hash of Maintenance'}, 'minor'],
 ])('%s with %j is %s', (rule, fields, severity) => {
   expect(severityOf({rule, check: RULES[rule].check, message: '', ...fields})).toBe(severity);
+});
+
+const goroutine = (...names) => ['goroutine 7 [running]:', ...names.map((name) => `${name}(...)\n\ta.go:1`)].join('\n');
+const HANDSHAKE = goroutine('main.verify', 'crypto/tls.(*Conn).serverHandshake');
+const REQUEST = goroutine('go.etcd.io/etcd/server/v3/etcdserver.(*EtcdServer).Range');
+
+test.each([
+  ['in the handshake', `panic: x\n\n${HANDSHAKE}\n\n${REQUEST}`, 'security'],
+  ['in the check of a CRL', goroutine('transport.checkCRL', 'transport.(*tlsListener).acceptLoop.func2'), 'security'],
+  ['in a request, beside a handshake', `panic: x\n\n${REQUEST}\n\n${HANDSHAKE}`, 'availability'],
+  ['as a client of a peer', goroutine('crypto/tls.(*Conn).clientHandshake'), 'availability'],
+])('a crash %s', (_, stack, severity) => {
+  const exit = finding('member-exited', {member: 'm1', release: '3.7.5', error: 'x', stack});
+  expect(severityOf(identityOf(exit))).toBe(severity);
 });

@@ -11,7 +11,8 @@ import {isWarning} from './independent.ts';
 import type {RuleName} from './rules.ts';
 import {SEVERITIES, type Severity} from './severities.ts';
 
-export type Ranked = Blamed & Pick<Finding, 'check' | 'rule' | 'message' | 'error' | 'expectation' | 'reason'>;
+export type Ranked = Blamed &
+  Pick<Finding, 'check' | 'rule' | 'message' | 'error' | 'expectation' | 'reason' | 'needsNoCertificate'>;
 
 /** For the checks that the table below does not list. The rules of raft are `hidden`. */
 const BY_HARM: Readonly<Record<Harm, Severity>> = {
@@ -105,9 +106,12 @@ export function severityOf(finding: Ranked): Severity {
   // The members may be at fault even if the caller has used a proxy, and a vulnerability must not be published by mistake.
   if (ofRule === 'security' || lacksRefusal(finding)) return 'security';
   if (BEST_EFFORT.includes(componentOf(finding)) || isWarning(finding)) return 'minor';
+  if (finding.needsNoCertificate === true) return 'security';
   if (finding.rule === 'case-failed' && finding.error !== undefined) return 'availability';
   return ofRule ?? severityOfCheck(finding.check);
 }
+
+export const isVulnerability = (finding: Ranked): boolean => severityOf(finding) === 'security';
 
 /** Does the name of a cause tell a vulnerability? It is that of an advisory, or begins with its rule. */
 export const isNameOfVulnerability = (name: string): boolean =>

@@ -105,4 +105,6 @@ export interface Circumstances {
   readonly hasGatewayPaused: boolean;
   /** Authentication was enabled all the time. */
   readonly hasAuth: boolean;
+  /** It has waited until its timeout, while a connection to the same listener never began its handshake. */
+  readonly mayBeBlocked?: boolean;
 }

@@ -91,7 +91,10 @@ export interface ReportedCause extends Named, Lead {
   readonly severity: Severity;
   /** `server`, `grpc-proxy`, `gateway`, `clientv3`, or a package such as `clientv3/leasing`. */
   readonly component?: string | undefined;
-  /** A public job says no more about this cause. `record`: the encrypted record of a run, if the job has a secret. */
+  /**
+   * A public job says no more about this cause. `record`: the encrypted record of a run, if the job has a secret. Without one,
+   * `command` repeats the whole campaign.
+   */
   readonly withheld?: {readonly record?: string | undefined} | undefined;
   /** Their runs are counted in `scenarios`. */
   readonly symptoms?: readonly ReportedSymptom[] | undefined;

@@ -2,6 +2,7 @@
 // in which it was seen. Its notes are folded, or are shown where there is room.
 
 import {listedName} from '../../base/case-path.ts';
+import {WITHHELD_RUNS} from '../../base/withheld-runs.ts';
 import {idOfBuild} from '../../history/overrides.ts';
 import {acceptLine, comparisonText} from '../baseline/baseline-words.ts';
 import {bugLabel, counted, grouped, listed, reproductionTitle} from '../format.ts';
@@ -33,7 +34,7 @@ export function labelText(cause: ReportedCause): string {
 
 const withheldText = (record: string | undefined): string =>
   record === undefined
-    ? 'Withheld, because this job is public. To keep it encrypted, set ETCDSIM_SECRET'
+    ? 'Withheld, because this job is public. To see it, repeat the campaign on your own machine, or set ETCDSIM_SECRET'
     : `Withheld, because this job is public. Decrypt ${record} with age`;
 
 function bugText({ids, title, fixedIn}: NonNullable<ReportedCause['knownBug']>, isProven: boolean): string {
@@ -43,11 +44,12 @@ function bugText({ids, title, fixedIn}: NonNullable<ReportedCause['knownBug']>, 
   return `${isProven ? 'Known bug' : 'Possibly a known bug'}: ${name}${fix}`;
 }
 
-/** '7 of 803 runs', of the scenarios in which it has occurred. */
+/** '7 of 803 runs', of the scenarios in which it has occurred. Those of a withheld cause are not told. */
 export function rateText(cause: ReportedCause, report: CampaignReport): string {
   if (cause.isUnseen === true) return 'not seen tonight';
   if (cause.scenarios.length === 0) return cause.status === 'resolved' ? 'replay passes' : 'still reproduces';
-  const all = cause.scenarios.reduce((sum, row) => sum + allRunsOf(row, report), 0);
+  const rows = cause.withheld === undefined ? cause.scenarios : report.scenarios;
+  const all = rows.reduce((sum, row) => sum + allRunsOf(row, report), 0);
   return `${grouped(runCountOf(cause))} of ${counted(all, 'run')}`;
 }
 
@@ -58,6 +60,7 @@ const allRunsOf = ({scenario, runCount}: ReportedCause['scenarios'][number], {sc
 export const shareText = ({scenarios}: ReportedCause, report: CampaignReport): string =>
   fewOf(
     scenarios
+      .filter(({scenario}) => scenario !== WITHHELD_RUNS)
       .toSorted((a, b) => b.runCount - a.runCount)
       .map((row) => `${grouped(row.runCount)} of ${grouped(allRunsOf(row, report))} in ${listedName(row.scenario)}`),
   );

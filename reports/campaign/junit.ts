@@ -2,6 +2,7 @@
 // is green exactly if the campaign has passed.
 
 import {listedName} from '../../base/case-path.ts';
+import {WITHHELD_RUNS} from '../../base/withheld-runs.ts';
 import {changeWithLine} from '../baseline/baseline-words.ts';
 import {COST, type CostSummary} from '../baseline/cost-summary.ts';
 import {costAdvice, costCells, costWarningText, isOpenWarning, placeLines} from '../baseline/cost-words.ts';
@@ -152,7 +153,8 @@ function problemOfReplays(causes: readonly ReportedCause[], report: CampaignRepo
 function scenarioTests(row: ReportedScenario, causes: readonly ReportedCause[], report: CampaignReport): JunitTest[] {
   if (row.runCount === 0) return [...TEST_NAMES, VERDICT_TEST].map((name) => ({name, problem: NOT_RUN}));
   const own = causes.filter((cause) => runCountOf(cause, row.scenario) > 0);
-  const tests = TEST_NAMES.map((name) => {
+  // The other tests would be green, although one of those guarantees was broken.
+  const tests = (row.scenario === WITHHELD_RUNS ? [OTHER_TEST] : TEST_NAMES).map((name) => {
     const ofTest = own.filter(({check}) => testOf(check) === name);
     const problem = problemOfCauses(ofTest, report, row.scenario);
     if (name !== OTHER_TEST || problem?.element === 'failure') return {name, problem};

@@ -54,7 +54,8 @@ function withLinks(text: string, {link: own, knownBug}: ReportedCause): (string 
 }
 
 function causeRow(cause: ReportedCause, report: CampaignReport): HTMLElement {
-  const {page, title, severity, scenarios} = cause;
+  const {page, title, severity} = cause;
+  const scenarios = cause.withheld === undefined ? cause.scenarios : [];
   const where =
     scenarios.length > 1 ? counted(scenarios.length, 'scenario') : scenarios[0] && listedName(scenarios[0].scenario);
   return h(

@@ -18,7 +18,7 @@ import {jobOf} from '../local-files.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import type {AcceptedFailures} from '../results/accepted-failures.ts';
 import {isWithheld} from '../secrecy/withhold.ts';
-import {type CampaignSpec, isReview, type RunKey} from '../spec.ts';
+import {type CampaignSpec, isReview, type RunKey, realKeyOf} from '../spec.ts';
 import type {Replayed, ReplayTask} from '../state/replay.ts';
 import {replayTasks, standingCauses} from '../state/replay-tasks.ts';
 import type {State} from '../state/state.ts';
@@ -314,11 +314,12 @@ export class CampaignCauses {
   /** Undefined: this machine cannot make the run again. */
   private sourceOf(run: KeptRun): RunSource | undefined {
     const {spec, local, out} = this.options;
-    const isCase = isCasePath(run.scenario);
+    const key = realKeyOf(spec, run);
+    const isCase = isCasePath(key.scenario);
     if (spec.binaries.length > 0 || (isCase && local === undefined)) return undefined;
     // The seed of a small plan draws another plan.
     const job =
-      run.replayOf !== undefined && !isCase ? undefined : (this.options.jobOf?.(run) ?? jobOf(spec, run, local ?? {}));
+      run.replayOf !== undefined && !isCase ? undefined : (this.options.jobOf?.(key) ?? jobOf(spec, key, local ?? {}));
     const about = spec.baseline === undefined && spec.past === undefined ? undefined : signatureOf(run.finding);
     const again = job && {...job, baseline: undefined};
     const only = selectionOf(run.finding);

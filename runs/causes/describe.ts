@@ -25,6 +25,7 @@ import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {versionOf} from '../../server-core/release/release.ts';
 import {RELEASED} from '../../server-core/release/released.ts';
 import {notCompared} from '../baseline/runs/compare-failure.ts';
+import type {Manifest} from '../output/manifest.ts';
 import type {AcceptedFailures} from '../results/accepted-failures.ts';
 import {isWithheld} from '../secrecy/withhold.ts';
 import {type CampaignSpec, isReview} from '../spec.ts';
@@ -212,7 +213,7 @@ function comparedOf(
 export function reportedCause(
   entry: Entry,
   {out, program, found, accepted: list}: Place & {readonly found: Found; readonly accepted: AcceptedFailures},
-  {date, spec}: {readonly date: string; readonly spec: CampaignSpec},
+  {date, spec, privateCommand}: Pick<Manifest, 'spec' | 'privateCommand'> & {readonly date: string},
 ): ReportedCause {
   const {name, status, past, accepted, inDoubt} = entry;
   const isReal = spec.binaries.length > 0;
@@ -227,6 +228,7 @@ export function reportedCause(
   const kept = groups.flatMap((one) => one.runs.toSorted(shortestFirst)).slice(0, KEPT_MAX);
   // Whoever has the seed of a run can repeat it.
   const runs = kept.filter(({finding}) => !isWithheld(finding));
+  const isSecret = runs.length < kept.length;
   const encrypted = kept.find((one) => one.encrypted !== undefined)?.encrypted;
   const [first] = runs;
   const isDifference = isDifferenceEntry(entry);
@@ -243,6 +245,7 @@ export function reportedCause(
   // The records of an earlier night replay only on its build, so the command takes tonight's run of the same plan, or else any.
   const ofReplay = likesOf(entry).find(({replayOf, isAmongOthers}) => replayOf === name && !isAmongOthers)?.record;
   const replayed = (explanation?.reused === 'other-programs' ? (ofReplay ?? record) : undefined) ?? small ?? record;
+  const ofRun = isSecret ? privateCommand : first?.reproduce;
   const isSmall = replayed === small || replayed === ofReplay;
   const {faults, operations, steps, requests} = (isSmall ? explanation : undefined) ?? {};
   const {cure, releases} = facts;
@@ -256,7 +259,7 @@ export function reportedCause(
     severity: facts.severity,
     component: facts.component,
     ...lead,
-    ...(runs.length < kept.length && {withheld: {record: encrypted}}),
+    ...(isSecret && {withheld: {record: encrypted}}),
     ...(intermediary !== undefined && {intermediary}),
     detail: [detailOf(entry, facts, date), isReal || comparison?.isUnfinished ? '' : earlyEndOf(entry, found)]
       .filter(Boolean)
@@ -278,7 +281,7 @@ export function reportedCause(
     isReal,
     scenarios,
     firstSeen: past?.firstSeen ?? date,
-    command: replayed === undefined ? first?.reproduce : replayLine({program, record: join(out, replayed)}),
+    command: replayed === undefined ? ofRun : replayLine({program, record: join(out, replayed)}),
     ...(small === undefined &&
       record !== undefined &&
       !isDifference && {explain: `${program} explain ${shellWord(join(out, record))}`}),

@@ -17,6 +17,7 @@ import {failedBy, selectionOf} from '../../history/counted-findings.ts';
 import {engineOf} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {type Identity, signatureOf} from '../../history/findings/same-failure.ts';
+import {isVulnerability} from '../../history/findings/severity.ts';
 import type {Selection} from '../../history/overrides.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
@@ -32,7 +33,6 @@ import {type AgeQuestion, ageAmong, withFunctions} from '../comparison/find-age.
 import {type ShowOptions, showBuilds} from '../comparison/show-builds.ts';
 import {isPartJob, type Job} from '../jobs/job.ts';
 import {runJob} from '../jobs/run-job.ts';
-import {isVulnerability} from '../secrecy/withhold.ts';
 import {type FixTask, isFixedByChange} from '../state/fixed-by-change.ts';
 import type {Replayed, ReplayTask} from '../state/replay.ts';
 import {replayEarlier, smallCaseOf} from '../state/replay.ts';

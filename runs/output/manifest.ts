@@ -46,6 +46,8 @@ const SCHEMA = z.object({
   selfCheck: z
     .object({plant: z.string(), isFound: z.boolean(), runCount: z.number(), failure: z.string().optional()})
     .optional(),
+  /** Of a public job without a secret: repeats the whole campaign, and withholds nothing. */
+  privateCommand: z.string().optional(),
   /** It is the result of a merge of this number of shards; the lists have the numbers of shards. */
   merged: z.object({count: z.number(), missing: z.array(z.number()), repeated: z.array(z.number())}).optional(),
 });

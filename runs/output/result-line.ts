@@ -128,6 +128,12 @@ export function keyOfLine({run, release}: Pick<ResultLine, 'run' | 'release'>): 
   return {scenario: run.slice(0, at), ...(release === undefined ? {} : {release}), seed: Number(run.slice(at + 1))};
 }
 
+/** The fields of a line from which keyOfLine() reads this key. */
+export const fieldsOfKey = ({scenario, release, seed}: RunKey): Pick<ResultLine, 'run' | 'release'> => ({
+  run: `${scenario}/${seed}`,
+  ...(release !== undefined && {release}),
+});
+
 const NEWLINE = 10;
 const VERDICTS: readonly unknown[] = ['ok', 'violation', 'error', 'unknown'] satisfies VerdictKind[];
 

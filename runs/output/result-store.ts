@@ -11,12 +11,13 @@ import {reasonOf} from '../../base/host/file-failure.ts';
 import {fingerprintOf} from '../../base/host/fingerprint.ts';
 import {makeFolder, writeWhole} from '../../base/host/write-file.ts';
 import {ERROR_FILE, RECORD_FILE, RUN_PAGE_FILE} from '../../base/run-files.ts';
+import {WITHHELD_RUNS} from '../../base/withheld-runs.ts';
 import {claimFolder, folderName, releaseFolder, releaseOwnFolders, runFolder} from '../../explain/repeat/run-folder.ts';
 import {exactSignatureOf} from '../../history/findings/same-failure.ts';
 import type {JobResult} from '../jobs/job-result.ts';
 import type {RunResult} from '../queue.ts';
 import type {Secret} from '../secrecy/secret.ts';
-import {ENCRYPTED_RECORD_FILE} from '../secrecy/withhold.ts';
+import {ENCRYPTED_RECORD_FILE, WITHHELD} from '../secrecy/withhold.ts';
 import type {RunKey} from '../spec.ts';
 import {isPlainPass, keyOfLine, lineOf, RESULTS_FILE, type ResultLine} from './result-line.ts';
 
@@ -62,7 +63,8 @@ export const RUNS_FOLDER = 'runs';
 export function folderOfRun(run: RunKey): string {
   // Cases in different folders can have one name.
   const own = isCasePath(run.scenario) ? fingerprintOf(run.scenario).slice(0, 6) : undefined;
-  const name = [folderName(run.scenario), own, run.release, run.seed].filter((part) => part !== undefined).join('-');
+  const scenario = run.scenario === WITHHELD_RUNS ? WITHHELD : folderName(run.scenario);
+  const name = [scenario, own, run.release, run.seed].filter((part) => part !== undefined).join('-');
   return `${RUNS_FOLDER}/${name}`;
 }
 
@@ -132,12 +134,15 @@ export class ResultStore {
     return this.append(saved);
   }
 
-  /** Writes the line that stands for a vulnerability. The record is kept only if there is a secret to encrypt it with. */
-  saveWithheld(line: ResultLine, record: string | undefined, secret: Secret | undefined): ResultLine {
+  /**
+   * Writes the line that stands for a vulnerability. The record is kept only if there is a secret to encrypt it with.
+   * `named`: the run after which its folder is named.
+   */
+  saveWithheld(line: ResultLine, named: RunKey, record: string | undefined, secret: Secret | undefined): ResultLine {
     const savedCount = this.savedCounts.get(signatureIn(line)) ?? 0;
     if (record === undefined || secret === undefined || savedCount >= RECORDS_MIN) return this.append(line);
     this.savedCounts.set(signatureIn(line), savedCount + 1);
-    const folder = folderOfRun(keyOfLine(line));
+    const folder = folderOfRun(named);
     this.encrypted = this.encrypted.then(async () => {
       const bytes = await secret.encrypt(record);
       this.attempt(() => writeWhole(join(this.out, folder, ENCRYPTED_RECORD_FILE), bytes));

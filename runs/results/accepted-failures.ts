@@ -1,6 +1,6 @@
 // runs/results/accepted-failures.ts: failures that a campaign does not count, because the user lists them
-// with --accept. There is no other list. A line is the name of a cause, or a hash, which shows nothing. A bug's number
-// accepts only runs that an experiment has attributed to that bug.
+// with --accept. There is no other list. A line is the name of a cause, or a hash. That of a vulnerability depends on
+// the secret, so it shows nothing. A bug's number accepts only runs that an experiment has attributed to that bug.
 
 import {createHash} from 'node:crypto';
 import {readText} from '../../base/host/files.ts';
@@ -10,6 +10,7 @@ import {failuresAmong} from '../../history/counted-findings.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {isIndependentViolation} from '../../history/findings/independent.ts';
 import {assertionOf, exactSignatureOf, type Identity, signatureOf} from '../../history/findings/same-failure.ts';
+import {isVulnerability} from '../../history/findings/severity.ts';
 import {oldAcceptedText} from '../../history/legacy/findings.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {minorOf} from '../../server-core/release/release.ts';
@@ -26,6 +27,7 @@ import {
   UNTESTED_CHANGE,
 } from '../causes/names.ts';
 import type {JobResult} from '../jobs/job-result.ts';
+import {Secret} from '../secrecy/secret.ts';
 
 /** Without their numbers and their place in the file, all failed assertions of cases would be equal. */
 const textOf = (finding: Finding): string => assertionOf(finding) ?? exactSignatureOf(finding);
@@ -40,6 +42,14 @@ function hashOf(findings: readonly Finding[], minor: string, text: typeof textOf
     .update(`${minor} ${signatures.join('\n')}`)
     .digest('hex');
 }
+
+/** The hash that a user is told to commit. Undefined: without a secret, it would give a vulnerability away. */
+function publicHashOf(findings: readonly Finding[], hash: string, secret: Secret | undefined): string | undefined {
+  return findings.some(isVulnerability) ? secret?.keyed(hash) : hash;
+}
+
+const NEEDS_SECRET =
+  'this may be a vulnerability, and anyone could tell from a plain hash which one; set ETCDSIM_SECRET as in your CI, or accept it by its name in a private repository';
 
 const violationsIn = ({findings}: Pick<RunRecord, 'findings'>): readonly Finding[] =>
   findings.filter(({kind}) => kind === 'violation');
@@ -59,14 +69,21 @@ export const namingFindings = (run: Pick<RunRecord, 'findings'>): Finding[] =>
 /**
  * The hashes that accept the failures of a run, one for each minor release. A line stands for all violations of one together:
  * one of them alone, such as a timeout, can have many other causes. A record of format 1 or 2 lacks some fields of a
- * signature, so it gives the lines of its time.
+ * signature, so it gives the lines of its time. Throws InputError.
  */
 export function acceptedLines(
   record: Pick<RunRecord, 'findings' | 'releases'> & Partial<Pick<RunRecord, 'formatVersion'>>,
+  secret: Secret | undefined = Secret.in(process.env),
 ): string[] {
   const minors = [...new Set(record.releases.map(minorOf))];
   const text = record.formatVersion !== undefined && record.formatVersion <= 2 ? oldAcceptedText : textOf;
-  return failuresIn(record).flatMap((violations) => minors.map((minor) => hashOf(violations, minor, text)));
+  return failuresIn(record).flatMap((violations) =>
+    minors.map((minor) => {
+      const line = publicHashOf(violations, hashOf(violations, minor, text), secret);
+      if (line === undefined) throw new InputError(NEEDS_SECRET);
+      return line;
+    }),
+  );
 }
 
 const HASH = /^[0-9a-f]{64}$/;
@@ -77,13 +94,15 @@ export class AcceptedFailures {
   /** The known bugs and changes in these names. */
   readonly fixes: readonly string[];
   private readonly hashes: ReadonlySet<string>;
+  private readonly secret: Secret | undefined;
 
   /** By entry: the link in its comment. */
   readonly links: ReadonlyMap<string, string>;
 
   /** `lines`: see parseAccepted(). */
-  constructor(lines: readonly string[] = [], links: ReadonlyMap<string, string> = new Map()) {
+  constructor(lines: readonly string[] = [], links: ReadonlyMap<string, string> = new Map(), secret?: Secret) {
     this.links = links;
+    this.secret = secret;
     this.hashes = new Set(lines.filter((line) => HASH.test(line)));
     this.names = [...new Set(lines.filter((line) => !HASH.test(line)))];
     this.fixes = [...new Set(this.names.filter(isNameOfCure).flatMap(partsOf))];
@@ -150,7 +169,10 @@ export class AcceptedFailures {
             .map((line): [string, string] => [line, printedNameOf(name)]),
         ),
       ...sets.flatMap((set) =>
-        this.listedHashes(set, releases).map(({hash, minor}): [string, string] => [hash, hashOf(set, minor, textOf)]),
+        this.listedHashes(set, releases).map(({hash, minor}): [string, string] => [
+          hash,
+          publicHashOf(set, hashOf(set, minor, textOf), this.secret) ?? hash,
+        ]),
       ),
     ];
     return pairs.filter(([broad, exact]) => broad !== exact);
@@ -164,6 +186,9 @@ export class AcceptedFailures {
     return releases
       .map(minorOf)
       .flatMap((minor) => TEXTS.map((text) => ({hash: hashOf(findings, minor, text), minor})))
+      .flatMap((plain) =>
+        this.secret === undefined ? plain : [plain, {...plain, hash: this.secret.keyed(plain.hash)}],
+      )
       .filter(({hash}) => this.hashes.has(hash));
   }
 }
@@ -218,7 +243,7 @@ export function parseAccepted(text: string, path: string, warn: (line: string) =
       );
     if (name === 'withheld')
       throw new InputError(
-        `${place}: this would accept every vulnerability; repeat the run on your own machine, and add the line of \`etcdsim known-bugs accept --hash run.json\``,
+        `${place}: this would accept every vulnerability; set ETCDSIM_SECRET in the job, which gives each of them a name of its own`,
       );
     entries.push(name);
     const [beforeComment = ''] = rest.join(' ').split(/#(?!\d)/, 1);
@@ -232,5 +257,5 @@ export function parseAccepted(text: string, path: string, warn: (line: string) =
 /** The value of --accept, and further entries. Throws InputError. */
 export function readAccepted(path: string | undefined, others: readonly string[] = []): AcceptedFailures {
   const text = path === undefined ? '' : readText(path, 'acceptSize');
-  return new AcceptedFailures([...parseAccepted(text, path ?? ''), ...others], linksIn(text));
+  return new AcceptedFailures([...parseAccepted(text, path ?? ''), ...others], linksIn(text), Secret.in(process.env));
 }

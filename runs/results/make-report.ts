@@ -53,7 +53,7 @@ export function makeReport(input: ReportInput): CampaignReport {
   const hasState = input.stateFolder !== undefined;
   const nights = hasState ? [...earlierNights(input, entries), tonight] : [];
   const {baseline} = spec;
-  const context = {date: tonight.date, spec};
+  const context = {date: tonight.date, spec, privateCommand: file.privateCommand};
   const bugs = new Map(entries.map(({name, own, earlier}) => [name, (own ?? earlier)?.symptomOf]));
   const reported = withDistinctTitles(entries.map((entry) => reportedCause(entry, input, context)));
   const causes = oneForEachBug(reported, (name) => bugs.get(name));

@@ -2,6 +2,7 @@
 // depend on the order in which results arrive, and their size does not grow with the number of runs.
 
 import {isCasePath, listedName} from '../../base/case-path.ts';
+import {WITHHELD_RUNS} from '../../base/withheld-runs.ts';
 import type {Availability} from '../../history/availability.ts';
 import {type Identity, identityOf} from '../../history/findings/same-failure.ts';
 import {type CountedLeftOut, type LeftOutName, leftOutOf} from '../../history/left-out.ts';
@@ -15,7 +16,7 @@ import {CASE_MISTAKE, isWithoutRun, type JobResult} from '../jobs/job-result.ts'
 import {MetSoFar} from '../jobs/pairs.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import type {SavedRun} from '../output/result-store.ts';
-import {type CampaignSpec, inTurnsOf, optionalScenariosOf, scenariosOf} from '../spec.ts';
+import {type CampaignSpec, inTurnsOf, optionalScenariosOf, realKeyOf, scenariosOf} from '../spec.ts';
 import type {StoredPlan} from '../state/stored-plans.ts';
 
 type Mutable<T> = {-readonly [Name in keyof T]: T[Name]};
@@ -109,14 +110,16 @@ export class Tally {
   private readonly inTurns: ReadonlySet<string>;
   private readonly rows: ReadonlyMap<string, ScenarioTotals>;
   /** They are listed only once they have run. */
-  private readonly optional: ReadonlySet<string>;
+  private readonly optional: Set<string>;
+  private readonly spec: CampaignSpec;
   private readonly kept = new Map<string, readonly FailedRun[]>();
   private readonly leftOutCounts = new Map<LeftOutName, number>();
 
-  constructor(spec: Pick<CampaignSpec, 'targets' | 'shard' | 'limits'>) {
-    this.rows = new Map(scenariosOf(spec).map((scenario) => [scenario, emptyRow(scenario)]));
+  constructor(spec: CampaignSpec) {
+    this.spec = spec;
+    this.rows = new Map([...scenariosOf(spec), WITHHELD_RUNS].map((scenario) => [scenario, emptyRow(scenario)]));
     this.inTurns = new Set(inTurnsOf(spec));
-    this.optional = optionalScenariosOf(spec);
+    this.optional = optionalScenariosOf(spec).add(WITHHELD_RUNS);
   }
 
   /** Such a line is no run. A case that the user has named is never skipped: its verdict is `unknown`. */
@@ -134,6 +137,8 @@ export class Tally {
       else if (this.mistaken.has(scenario)) return;
       return void this.skipped.set(scenario, line.message ?? '');
     }
+    // Its scenario has run, and a row without runs would point at it.
+    if (scenario === WITHHELD_RUNS) this.optional.add(realKeyOf(this.spec, {scenario, seed}).scenario);
     const {verdict, releases = []} = line;
     row.runCount++;
     row.seconds += line.seconds;

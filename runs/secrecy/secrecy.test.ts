@@ -2,9 +2,11 @@ import {mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {generateIdentity} from 'age-encryption';
-import {expect, onTestFinished, test} from 'vitest';
+import {expect, onTestFinished, test, vi} from 'vitest';
 import {signatureOf} from '../../history/findings/same-failure.ts';
+import {keyOfLine} from '../output/result-line.ts';
 import {AcceptedFailures, acceptedLines} from '../results/accepted-failures.ts';
+import {RunOrder, realKeyOf} from '../spec.ts';
 import {fakeSpec, STALE} from '../testing/fake-shards.ts';
 import {Secret} from './secret.ts';
 import {isPublicJob} from './visibility.ts';
@@ -45,21 +47,45 @@ test('seeds depend on the secret, and are not consecutive', async () => {
 });
 
 const BREACH = {check: 'permission', rule: 'access-without-permission', message: 'alice read a', detail: 'read'};
-const lineWith = (...findings) => ({run: 'search/1', verdict: 'violation', releases: ['3.5.16'], seconds: 1, findings});
+const RUN = {run: 'swarm/7', release: '3.4.20'};
+const lineWith = (...findings) => ({...RUN, verdict: 'violation', releases: ['3.5.16'], seconds: 1, findings});
 const PUBLIC = fakeSpec({secrecy: {}});
-const withheld = (line, accept = []) => withheldLine(line, PUBLIC, new AcceptedFailures(accept));
+const withheld = (line, accept = [], secret = undefined) =>
+  withheldLine(line, PUBLIC, new AcceptedFailures(accept, undefined, secret));
+const newSecret = async () => Secret.in({ETCDSIM_SECRET: await generateIdentity()});
 
 test('only a run with a vulnerability is withheld, and only in a public job', () => {
   expect(withheld(lineWith(STALE))).toBeUndefined();
   expect(withheldLine(lineWith(BREACH), fakeSpec(), new AcceptedFailures())).toBeUndefined();
   const line = withheld({...lineWith(STALE, BREACH), ...BREACH, reproduce: 'etcdsim run', plan: {user: 'alice'}});
   expect(line).toMatchObject({verdict: 'violation', findings: [{rule: 'withheld'}]});
-  expect(JSON.stringify(line)).not.toMatch(/alice|permission|etcdsim run|old value/);
+  expect(JSON.stringify(line)).not.toMatch(/alice|permission|etcdsim run|old value|swarm/);
 });
 
-test('its hash accepts it, and the verdict of the baseline stays', () => {
-  const hashes = acceptedLines({findings: [{...BREACH, kind: 'violation'}], releases: ['3.5.16']});
-  expect([withheld(lineWith(BREACH), hashes).accepted, withheld(lineWith(BREACH)).accepted]).toEqual([true, undefined]);
+test('a withheld run is still the same run for its shard, and for no other', () => {
+  const key = keyOfLine(withheld(lineWith(BREACH)));
+  const numbers = [1, 2, 3].map((index) => new RunOrder({...PUBLIC, shard: {index, count: 3}}).numberOf(key));
+  expect([realKeyOf(PUBLIC, key), numbers]).toEqual([keyOfLine(RUN), [2, undefined, undefined]]);
+});
+
+test('the hash of a vulnerability needs the secret, and accepts it only with that secret', async () => {
+  const [secret, other] = [await newSecret(), await newSecret()];
+  const run = {findings: [{...BREACH, kind: 'violation'}], releases: ['3.5.16']};
+  vi.stubEnv('ETCDSIM_SECRET', '');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect(() => acceptedLines(run)).toThrow('set ETCDSIM_SECRET');
+  const hashes = acceptedLines(run, secret);
+  expect(hashes).not.toEqual(acceptedLines(run, other));
+  const isAccepted = (one) => withheld(lineWith(BREACH), hashes, one).accepted;
+  expect([secret, other, undefined].map(isAccepted)).toEqual([true, undefined, undefined]);
+});
+
+test('the hash of any other failure also works in the job of a fork, which has no secret', async () => {
+  const run = {verdict: 'violation', findings: [{...STALE, kind: 'violation'}], releases: ['3.5.16']};
+  expect(new AcceptedFailures(acceptedLines(run, await newSecret())).has(run)).toBe(true);
+});
+
+test('the verdict of the baseline stays', () => {
   const twin = {verdicts: {[signatureOf(BREACH)]: 'old'}};
   expect(Object.values(withheld({...lineWith(BREACH), twin}).twin.verdicts)).toEqual(['old']);
 });

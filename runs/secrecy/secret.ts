@@ -1,6 +1,6 @@
 // runs/secrecy/secret.ts: the one secret of a public repository. It is an identity of age (https://age-encryption.org), so
-// its owners need no tool of ours to read what a campaign has encrypted. The seeds and the names of withheld causes are
-// derived from it too. A campaign stores only its fingerprint.
+// its owners need no tool of ours to read what a campaign has encrypted. The seeds, and the names and hashes of withheld
+// causes, are derived from it too. A campaign stores only its fingerprint.
 import {createHmac} from 'node:crypto';
 import {InputError} from '../../base/input-error.ts';
 import type {Variables} from './visibility.ts';
@@ -21,7 +21,10 @@ export class Secret {
     const text = env[SECRET]?.trim().replaceAll('\r', '');
     if (!text) return undefined;
     const [identity] = IDENTITY.exec(text) ?? [];
-    if (identity === undefined) throw new InputError(`${SECRET}: is no key of age; give it the output of age-keygen`);
+    if (identity === undefined)
+      throw new InputError(
+        `${SECRET}: is no key of age; give it the last line of the file that age-keygen has written, and not its path`,
+      );
     return new Secret(identity);
   }
 
@@ -45,6 +48,11 @@ export class Secret {
   /** Tells causes apart from night to night. A plain hash would not do, because there are few possible names. */
   aliasOf(name: string): string {
     return this.hash(`name ${name}`).toString('hex', 0, 4);
+  }
+
+  /** In place of a plain hash in an accept file, which anyone could compare with those of all rules. */
+  keyed(hash: string): string {
+    return this.hash(`accept ${hash}`).toString('hex');
   }
 
   /** Throws InputError if the key is damaged. */

@@ -1,14 +1,15 @@
 // runs/secrecy/withhold.ts: keeps vulnerabilities out of all that a public job prints, uploads or caches.
 //
 // A run with a `security` finding is replaced before anything stores it: its line gets the finding `withheld`, and its
-// record is encrypted, or dropped if there is no secret. So causes, reports, the state and merges never see the finding.
+// scenario and seed are left out. Its record is encrypted, or dropped if there is no secret. So causes, reports, the
+// state and merges never see the finding.
 import {finding} from '../../history/findings/finding.ts';
-import {type Identity, identityOf, signatureOf} from '../../history/findings/same-failure.ts';
-import {isNameOfVulnerability, severityOf} from '../../history/findings/severity.ts';
+import {identityOf, signatureOf} from '../../history/findings/same-failure.ts';
+import {isNameOfVulnerability, isVulnerability} from '../../history/findings/severity.ts';
 import {nameOfFinding} from '../causes/names.ts';
-import {keyOfLine, type ResultLine} from '../output/result-line.ts';
+import {fieldsOfKey, keyOfLine, type ResultLine} from '../output/result-line.ts';
 import type {AcceptedFailures} from '../results/accepted-failures.ts';
-import type {CampaignSpec} from '../spec.ts';
+import {type CampaignSpec, withheldKeyOf} from '../spec.ts';
 import type {State} from '../state/state.ts';
 import {Secret} from './secret.ts';
 import {isPublicJob, type Variables} from './visibility.ts';
@@ -20,8 +21,6 @@ export const WITHHELD = 'withheld';
 export const ENCRYPTED_RECORD_FILE = 'run.json.age';
 
 export const isWithheld = ({rule}: {readonly rule?: string | undefined}): boolean => rule === WITHHELD;
-
-export const isVulnerability = (one: Identity): boolean => severityOf(one) === 'security';
 
 /** For the spec of a campaign. A deliberate defect is no secret. Throws InputError. */
 export async function secrecyOf(env: Variables, plant: string | undefined): Promise<CampaignSpec['secrecy']> {
@@ -38,8 +37,6 @@ export const secretOf = ({secrecy}: Pick<CampaignSpec, 'secrecy'>): Secret | und
 
 /** The fields that say how much was tested. What the run has reached would tell how to cause its failure. */
 const HARMLESS = [
-  'run',
-  'release',
   'verdict',
   'releases',
   'seconds',
@@ -49,7 +46,7 @@ const HARMLESS = [
   'cost',
 ] as const satisfies readonly (keyof ResultLine)[];
 
-function harmlessPartOf(line: ResultLine): ResultLine {
+function harmlessPartOf(line: ResultLine): Omit<ResultLine, 'run'> {
   const {experiments, differential} = line;
   return {
     ...(Object.fromEntries(HARMLESS.map((field) => [field, line[field]])) as Pick<
@@ -70,7 +67,8 @@ export function withheldLine(line: ResultLine, spec: CampaignSpec, accepted: Acc
   const secrets = [...found, ...(line.differences ?? [])].filter(isVulnerability);
   const [first] = secrets;
   if (first === undefined) return undefined;
-  const {scenario} = keyOfLine(line);
+  const run = keyOfLine(line);
+  const {scenario} = run;
   const detail = secretOf(spec)?.aliasOf(nameOfFinding(first, scenario));
   const standIn = identityOf(finding(WITHHELD, {detail}));
   const isAccepted =
@@ -81,6 +79,7 @@ export function withheldLine(line: ResultLine, spec: CampaignSpec, accepted: Acc
   const age = ages.includes('new') ? 'new' : ages.every((one) => one === 'old') ? 'old' : undefined;
   const {check, rule, message} = standIn;
   return {
+    ...fieldsOfKey(withheldKeyOf(spec, run)),
     ...harmlessPartOf(line),
     ...{verdict: 'violation', check, rule, message, findings: [standIn]},
     ...(isAccepted && {accepted: true}),

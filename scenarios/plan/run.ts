@@ -76,6 +76,7 @@ export class Run implements EndingRun {
   readonly end: RunEnd;
   readonly program: PlanProgram | undefined;
   readonly processes: ProcessChecks | undefined;
+  private readonly rude: RudeConnections | undefined;
   private readonly tls: RunTls | undefined;
   private readonly intermediary: Intermediary | undefined;
   mode: Mode = 'draw';
@@ -127,6 +128,7 @@ export class Run implements EndingRun {
     const timeoutUs = traffic.requestTimeoutUs;
     const requestBytesMax = requestBytesMaxOf(plan);
     const rude = port.guests && new RudeConnections({port, requestBytesMax, tunnel: this.tls?.tunnel});
+    this.rude = rude;
     this.processes = processChecksOf(plan, port, {
       members: this.members,
       nemesis: this.nemesis,
@@ -299,7 +301,7 @@ export class Run implements EndingRun {
     const steps = operator.findings.map((finding) => liveness.explainStep(finding));
     return [
       ...testers.findings,
-      ...members.findings.map((exit) => processes?.withOrigin(exit) ?? exit),
+      ...members.findings.map((exit) => this.rude?.withOrigin(exit) ?? exit),
       ...(processes?.busy.findings ?? []),
       ...port.observed,
       ...steps,

@@ -6,6 +6,8 @@ import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
 import {UNLIMITED} from '../../explain/repeat/budget.ts';
 import {shrinkPlan} from '../../explain/shrink/shrink-plan.ts';
 import {onBuilds} from '../../history/engine.ts';
+import {identityOf} from '../../history/findings/same-failure.ts';
+import {severityOf} from '../../history/findings/severity.ts';
 import {notesAbout} from '../../history/notes.ts';
 import {runStored, runUntil} from '../testing/plans.ts';
 import {parsePlan} from './plan.ts';
@@ -43,6 +45,24 @@ describe.runIf(build)('a plan with TLS', () => {
     const requests = [{atUs: 2 * SECOND, target: m1, calls: [connect]}];
     const {warnings} = run({tls: {clientAuth: 'required'}, checksProcesses: true, requests});
     expect(warnings).toMatchObject([{rule: 'request-without-limit'}]);
+  });
+
+  const halfHandshake = (listener) => ({op: 'connect', listener, tls: 'none', sends: ['\x16\x03\x01'], then: 'read'});
+  const STRANGERS = {
+    tls: KUBEADM,
+    checksProcesses: true,
+    requests: [{atUs: 2 * SECOND, target: m1, calls: ['client', 'peer'].map(halfHandshake)}],
+  };
+
+  test('passes if each listener ends a handshake that stops half-way', () => {
+    expect(run(STRANGERS).findings).toEqual([]);
+  });
+
+  test.runIf(old)('shows a vulnerability in a build that keeps such connections (GHSA-6vch-q96h-7gc3)', () => {
+    const [unfixed] = Object.values(findBuilds([{path: old, place: '3.5.16'}]));
+    const cluster = {release: '3.5.33', memberCount: 1};
+    const {findings} = run({...STRANGERS, cluster}, {'3.5.33': {...unfixed, driver: build.driver}});
+    expect(findings.map((one) => [one.rule, severityOf(identityOf(one))])).toEqual([['half-request-kept', 'security']]);
   });
 
   test('passes with all callers, while members are rotated, revoked, moved and added, and it is repeatable', () => {

@@ -5,7 +5,9 @@ import type {Env} from '../../../base/env/env.ts';
 import {after, type Fiber, select, sleepUs, until} from '../../../base/env/fiber.ts';
 import {type Connection, NetworkError} from '../../../base/env/network.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
+import {isBehindListener} from '../../../history/findings/before-certificate.ts';
 import {type Finding, finding} from '../../../history/findings/finding.ts';
+import {TRUSTED_PEERS} from '../../../history/findings/rules/processes.ts';
 import {noteOf} from '../../../history/notes.ts';
 import {isOn} from '../../../server-core/release/ledger/change.ts';
 import {HTTP_CHANGES} from '../../../server-core/release/ledger/http.ts';
@@ -30,6 +32,8 @@ const LIMIT_MULTIPLE = 8;
 /** What happens to a member within this time is put down to a connection. */
 const EFFECT_US = SECOND_US / 2;
 
+const STRANGER = {needsNoCertificate: true} as const;
+
 export interface RudeScene {
   readonly port: ClusterPort;
   /** --max-request-bytes. */
@@ -50,9 +54,9 @@ interface Waiting {
   readonly process: Inspection;
 }
 
-/** No fix has given a timeout to the listener for metrics, or to a connection that has not shown its protocol. */
+/** No fix has given a timeout to the headers on the listener for metrics, or to a connection that has not shown its protocol. */
 function hasTimeout({part, listener, release}: Waiting): boolean {
-  if (part === 'nothing' || listener === 'metrics') return false;
+  if (part === 'nothing' || (listener === 'metrics' && part === 'a header of HTTP')) return false;
   // etcd: ReadTimeout in servePeers, which is older than the other timeouts.
   return (listener === 'peer' && part === 'a header of HTTP') || isOn(HTTP_CHANGES.limitsHeaderTime, release);
 }
@@ -61,11 +65,18 @@ function hasTimeout({part, listener, release}: Waiting): boolean {
 const hasLimit = (route: string, release: string): boolean =>
   route === 'HTTP/2' || (/^\/leases(?:\/internal)?$/.test(route) && isOn(LEASE_CHANGES.limitsPeerRequests, release));
 
+const plainAddressOf = (member: string, {listener}: Pick<Connect, 'listener'>): string =>
+  `${member}:${LISTENER_PORTS[listener]}`;
+
+const isEffectOf = (sentUs: number | undefined, atUs: number): boolean =>
+  sentUs !== undefined && atUs <= sentUs + EFFECT_US;
+
 export class RudeConnections {
   private readonly scene: RudeScene;
   private readonly waiting: Waiting[] = [];
   /** By member. */
   private readonly peerPortUs = new Map<string, number>();
+  private readonly withoutCertificateUs = new Map<string, number>();
 
   constructor(scene: RudeScene) {
     this.scene = scene;
@@ -73,7 +84,16 @@ export class RudeConnections {
 
   /** Has such a connection just sent something to its peer port? */
   hasMetPeerPort(member = '', atUs = this.scene.port.nowUs()): boolean {
-    return atUs <= (this.peerPortUs.get(member) ?? Number.NEGATIVE_INFINITY) + EFFECT_US;
+    return isEffectOf(this.peerPortUs.get(member), atUs);
+  }
+
+  /** The exit of a member, with what these connections may have to do with it. */
+  withOrigin(exit: Finding): Finding {
+    const {rule, member = '', atUs = this.scene.port.nowUs(), stack} = exit;
+    if (rule !== 'member-exited') return exit;
+    if (isEffectOf(this.withoutCertificateUs.get(member), atUs) && !isBehindListener(stack))
+      return {...exit, needsNoCertificate: true};
+    return this.hasMetPeerPort(member, atUs) ? {...exit, message: exit.message + TRUSTED_PEERS} : exit;
   }
 
   private get stillOpen(): Waiting[] {
@@ -92,7 +112,8 @@ export class RudeConnections {
     return this.stillOpen.map((one) => {
       const {member, listener, part} = one;
       const facts = {member, listener, seconds: us / SECOND_US};
-      return hasTimeout(one) ? finding('half-request-kept', {...facts, part}) : finding('idle-connection-kept', facts);
+      if (!hasTimeout(one)) return finding('idle-connection-kept', facts);
+      return finding('half-request-kept', {...facts, part, ...(part === 'a handshake of TLS' && STRANGER)});
     });
   }
 
@@ -101,15 +122,19 @@ export class RudeConnections {
   }
 
   /** Returns when the bytes are sent, or the member takes no more. False: it has taken no connection. */
-  *connect(env: Env, call: Connect, member: string, identities: Identities): Fiber<boolean> {
-    const {port} = this.scene;
+  *connect(env: Env, listed: Connect, member: string, identities: Identities): Fiber<boolean> {
+    const {port, tunnel} = this.scene;
+    // The peer port is the same with and without TLS.
+    const meetsTls = tunnel?.addressOf(member, listed.listener) === plainAddressOf(member, listed);
+    const call: Connect = meetsTls ? {...listed, tls: listed.tls ?? 'none'} : listed;
     // After any wait, this process may have ended.
     const process = this.processOf(member);
     const release = port.recorder.releaseOf(member);
     if (process === undefined || release === undefined) return false;
     const connection = yield* this.dial(env, call, member);
     if (connection === undefined) return false;
-    port.recorder.event(noteOf(port.nowUs(), member, {kind: 'connection', text: describeConnection(call)}));
+    port.recorder.event(noteOf(port.nowUs(), member, {kind: 'connection', text: describeConnection(listed)}));
+    this.noteActivity(call, member);
     if (call.then !== 'ignore') env.spawn('rude reader', discard(connection));
     const isLarge = sizeOf(call) > LIMIT_MULTIPLE * this.scene.requestBytesMax;
     const isMeasured = (): boolean => isLarge && this.processOf(member) === process;
@@ -124,11 +149,15 @@ export class RudeConnections {
     return true;
   }
 
+  private noteActivity({tls}: Connect, member: string): void {
+    if (tls === 'none') this.withoutCertificateUs.set(member, this.scene.port.nowUs());
+  }
+
   private *dial(env: Env, {listener, tls}: Connect, member: string): Fiber<Connection | undefined> {
     const {tunnel} = this.scene;
     const network = env.network.carrier ?? env.network;
     try {
-      if (tls === undefined) return yield* network.dial(`${member}:${LISTENER_PORTS[listener]}`, DIAL_US);
+      if (tls === undefined) return yield* network.dial(plainAddressOf(member, {listener}), DIAL_US);
       const address = tunnel?.addressOf(member, listener);
       if (tunnel === undefined || address === undefined) return undefined;
       return yield* tls === 'none'
@@ -152,6 +181,7 @@ export class RudeConnections {
     for (const part of call.sends) {
       for (const payload of framesOf(part, identities)) {
         if (call.listener === 'peer') this.peerPortUs.set(member, this.scene.port.nowUs());
+        this.noteActivity(call, member);
         if (!(yield* isTaken(env, connection, payload))) return sentBytes;
         sentBytes += payload.length;
       }
@@ -164,8 +194,9 @@ export class RudeConnections {
     const {port, requestBytesMax: limitBytes} = this.scene;
     if (Math.min(sentBytes, grownBytes) <= LIMIT_MULTIPLE * limitBytes) return;
     const facts = {member, listener: call.listener, route: routeOf(call), sentBytes, grownBytes, limitBytes};
-    const rule = hasLimit(facts.route, release) ? 'request-kept-in-memory' : 'request-without-limit';
-    port.recorder.report(finding(rule, {...facts, ...port.place()}));
+    const isStranger = call.tls === 'none';
+    const rule = isStranger || hasLimit(facts.route, release) ? 'request-kept-in-memory' : 'request-without-limit';
+    port.recorder.report(finding(rule, {...facts, ...(isStranger && STRANGER), ...port.place()}));
   }
 }
 

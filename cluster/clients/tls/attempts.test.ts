@@ -1,6 +1,7 @@
 import {describe, expect, it} from 'vitest';
 import {judgeAttempt} from '../../../checkers/tls/judge-attempt.ts';
 import type {ErrorKind} from '../../../history/error-kinds.ts';
+import {severityOf} from '../../../history/findings/severity.ts';
 import type {Circumstances, Result} from '../../../history/tls/attempt.ts';
 import {attemptsOf} from './attempts.ts';
 import {Holders} from './holders.ts';
@@ -25,8 +26,8 @@ interface Given extends Partial<Circumstances> {
   readonly request?: string;
 }
 
-/** The rules and details of the findings, on a calm cluster. */
-function judged(caller: CallerName, result: Result, {listener = 'client', request, ...given}: Given = {}): string[] {
+/** On a calm cluster. */
+function findingsOf(caller: CallerName, result: Result, {listener = 'client', request, ...given}: Given = {}) {
   const tls = given.tls ?? MUTUAL;
   const holders = new Holders(tls, () => '192.0.2.1');
   const attempt = attemptsOf(tls, holders, {member: 'm1', callers: [caller]}, true).find(
@@ -35,8 +36,12 @@ function judged(caller: CallerName, result: Result, {listener = 'client', reques
   if (attempt === undefined) throw new Error(`${caller} makes no such attempt`);
   const moments = [{wallMs: NOW_MS, revoked: holders.revoked(attempt.listener.side ?? 'client')}];
   const around = {moments, serials: [1000], isCalm: true, hasGatewayPaused: false, hasAuth: true, ...given};
-  return judgeAttempt(tls, attempt, result, around).map(({rule, detail}) => [rule, detail ?? []].flat().join(': '));
+  return judgeAttempt(tls, attempt, result, around);
 }
+
+/** Their rules and details. */
+const judged = (...given: Parameters<typeof findingsOf>): string[] =>
+  findingsOf(...given).map(({rule, detail}) => [rule, detail ?? []].flat().join(': '));
 
 describe('a caller whom the settings refuse', () => {
   it.each<[CallerName, Tls, string, string]>([
@@ -96,6 +101,15 @@ describe('every other caller', () => {
     expect(judged('good', TIMEOUT, {isCalm: false})).toEqual([]);
     expect(judged('good', ALERT, {isCalm: false})).toEqual(['admitted-caller-not-served: good on the client listener']);
     expect(judged('good', ALERT, {isCalm: false, serials: [1000, 1001]})).toEqual([]);
+  });
+
+  it('shows a vulnerability if a silent connection can have blocked it', () => {
+    const severityFor = (result, mayBeBlocked) => findingsOf('good', result, {mayBeBlocked}).map(severityOf);
+    expect([severityFor(TIMEOUT, true), severityFor(TIMEOUT, false), severityFor(ALERT, true)].flat()).toEqual([
+      'security',
+      'availability',
+      'availability',
+    ]);
   });
 
   it('is not served by a gateway that cannot reach its member', () => {

@@ -47,6 +47,8 @@ interface Begun {
   readonly moment: Moment;
   readonly certificateCount: number;
   readonly isCalm: boolean;
+  /** Another connection to its listener stays open, and never begins a handshake. */
+  readonly isBesideSilent: boolean;
 }
 
 export class Rounds {
@@ -69,13 +71,15 @@ export class Rounds {
     const avoidsGateway = tls.clientHostnames !== undefined && port.recorder.exemptions !== false;
     if (avoidsGateway) port.recorder.leftOut.add('gateway-with-hostnames');
     const attempts = all.filter(({request}) => !(avoidsGateway && isOfGateway(request)));
+    const silent = [...new Set(attempts.filter(({member}) => member === visits[0]?.member).map(addressOf))];
     const begun = attempts.map((attempt): Begun => {
       const moment = this.momentOf(attempt, -CLOCK_MARGIN_MS);
-      return {attempt, atUs, moment, certificateCount: this.serialsOf(attempt).length, isCalm};
+      const isBesideSilent = silent.includes(addressOf(attempt));
+      return {attempt, atUs, moment, certificateCount: this.serialsOf(attempt).length, isCalm, isBesideSilent};
     });
     const input = {
       timeoutMs: CALLER_TIMEOUT_MS,
-      silent: [...new Set(attempts.filter(({member}) => member === visits[0]?.member).map(addressOf))],
+      silent,
       attempts: attempts.map((attempt) => inputOf(attempt, this.sessions.get(sessionNameOf(attempt)))),
     };
     let [resultCount, answerCount] = [0, 0];
@@ -117,7 +121,7 @@ export class Rounds {
     }
   }
 
-  private circumstancesOf({attempt, atUs, moment, certificateCount, isCalm}: Begun): Circumstances {
+  private circumstancesOf({attempt, atUs, moment, certificateCount, isCalm, isBesideSilent}: Begun): Circumstances {
     const {port} = this.place;
     const {member} = attempt;
     const events = this.place.events();
@@ -132,6 +136,7 @@ export class Rounds {
       isCalm: isCalm && !hasEnded && port.stateOf(member).kind === 'serving',
       hasGatewayPaused: hadFault('expire-certificate', 0),
       hasAuth: this.hasAuthSince(atUs),
+      mayBeBlocked: isBesideSilent && port.nowUs() - atUs >= CALLER_TIMEOUT_MS * 1_000,
     };
   }
 

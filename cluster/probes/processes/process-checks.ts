@@ -11,7 +11,6 @@ import {isOnPurpose, servesPeer} from '../../../checkers/processes/panics.ts';
 import {PROCESS_CHECKS} from '../../../history/findings/checks/processes.ts';
 import {crashSiteOf} from '../../../history/findings/crash-site.ts';
 import {type Finding, finding} from '../../../history/findings/finding.ts';
-import {TRUSTED_PEERS} from '../../../history/findings/rules/processes.ts';
 import type {LeftOutName} from '../../../history/left-out.ts';
 import type {PlannedRequestsOptions} from '../../clients/requests/planned-requests.ts';
 import type {RequestGroup} from '../../clients/requests/request-schema.ts';
@@ -141,12 +140,6 @@ export class ProcessChecks {
     this.host.spawn(label, program);
   }
 
-  /** For the exit of a member. */
-  withOrigin(exit: Finding): Finding {
-    const isOfPeers = exit.rule === 'member-exited' && this.scene.rude.hasMetPeerPort(exit.member, exit.atUs);
-    return isOfPeers ? {...exit, message: exit.message + TRUSTED_PEERS} : exit;
-  }
-
   /** After the end of the history, in a cluster that is idle. It must be ended at the exit of a member, or if the processes are too busy. */
   *examine(script: (examining: Examining) => Fiber<void>): Phases<Examination> {
     const {port, members, waits} = this.scene;
@@ -171,10 +164,11 @@ export class ProcessChecks {
 
   /** The record does not have this exit in its timeline, so it gets a rule of its own. */
   private afterRun(exit: Finding): Finding {
-    const {rule, member = '', error = '', stack} = exit;
+    const {rule, member = '', error = '', stack, needsNoCertificate} = this.scene.rude.withOrigin(exit);
     if (rule !== 'member-exited') return exit;
     const during = must(this.during, 'the examination has begun');
-    return finding('exited-after-run', {member, error, stack, during, site: crashSiteOf(error, stack)});
+    const site = crashSiteOf(error, stack);
+    return finding('exited-after-run', {member, error, stack, during, site, needsNoCertificate});
   }
 
   private prepare(env: Env, result: Examination): Examining {

@@ -56,6 +56,7 @@ export function mergedFile(given: Shards, demands: Pick<CampaignSpec['limits'], 
     spent: files.map(({spent}) => spent).reduce((all, one) => all && one && addSpent(all, one)),
     ended: interruptedIn(given).length > 0 ? 'interrupted' : isWhole ? 'seeds' : limit,
     selfCheck: checks.find(({isFound}) => !isFound) ?? checks[0],
+    privateCommand: files[0]?.privateCommand,
     merged: {count: spec.shard.count, missing, repeated},
   };
 }

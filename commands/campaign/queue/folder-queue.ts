@@ -5,7 +5,8 @@ import {existsSync, statSync, truncateSync} from 'node:fs';
 import {join} from 'node:path';
 import {readText} from '../../../base/host/files.ts';
 import {ERROR_FILE, RECORD_FILE} from '../../../base/run-files.ts';
-import {keyOfLine, type ResultLine, readLines} from '../../../runs/output/result-line.ts';
+import {planFileIn} from '../../../history/overrides.ts';
+import {fieldsOfKey, keyOfLine, type ResultLine, readLines} from '../../../runs/output/result-line.ts';
 import {ResultStore} from '../../../runs/output/result-store.ts';
 import type {Block, FailureFiles, Queue, RunResult} from '../../../runs/queue.ts';
 import {AcceptedFailures} from '../../../runs/results/accepted-failures.ts';
@@ -91,10 +92,14 @@ export class FolderQueue implements Queue {
     if (!this.markDone(result.line)) return;
     const {accepted = new AcceptedFailures(), onLine} = this.options;
     const withheld = withheldLine(result.line, this.spec, accepted);
-    const secret = withheld && secretOf(this.spec);
-    const line =
-      withheld === undefined ? this.store.saveRun(result) : this.store.saveWithheld(withheld, result.record, secret);
+    const line = withheld === undefined ? this.store.saveRun(result) : this.saveWithheld(withheld, result);
     onLine?.(line);
+  }
+
+  private saveWithheld(withheld: ResultLine, {line, record}: RunResult): ResultLine {
+    // The user's own plan is a campaign by itself, so its name does not tell which test has failed.
+    const named = keyOfLine(planFileIn(this.spec.overrides) === undefined ? withheld : line);
+    return this.store.saveWithheld(withheld, named, record, secretOf(this.spec));
   }
 
   async *results(cursor: number): AsyncGenerator<{readonly line: ResultLine; readonly cursor: number}> {
@@ -115,7 +120,7 @@ export class FolderQueue implements Queue {
   private markDone(line: ResultLine): boolean {
     const number = this.order.numberOf(keyOfLine(line));
     const isNew = number !== undefined && this.done.add(number);
-    if (isNew) this.scheduler.learn(line);
+    if (isNew) this.scheduler.learn({...line, ...fieldsOfKey(this.order.at(number))});
     return isNew;
   }
 }

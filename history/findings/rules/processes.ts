@@ -14,13 +14,14 @@ interface FromPeerPort {
 type Leak = Process & Names<'place' | 'action'> & Numbers<'count'>;
 
 /** `listener`: 'client', 'peer' and so on. */
-type OnListener = Names<'member' | 'listener'>;
+type OnListener = Names<'member' | 'listener'> & Pick<Subject, 'needsNoCertificate'>;
 
 const who = ({member, program}: Process): string => member ?? program ?? 'a process';
 const megabytes = (bytes: number): string => `${Number((bytes / 2 ** 20).toFixed(1))} MiB`;
 
 export const TRUSTED_PEERS = '; this came from the peer port, and etcd trusts its peers';
-const trustOf = ({listener}: OnListener): string => (listener === 'peer' ? TRUSTED_PEERS : '');
+const trustOf = ({listener, needsNoCertificate}: OnListener): string =>
+  listener === 'peer' && needsNoCertificate !== true ? TRUSTED_PEERS : '';
 
 /** For a rule whose source promises nothing, such as a limit that the release does not have. */
 const asWarning = <Facts>(plain: Rule<Facts>): Rule<Facts> => ({...plain, independent: 'warning'});
