@@ -1,12 +1,12 @@
-// tools/explained.ts: `npm run tool -- explained`: explains failed runs of releases with known bugs, and writes tools/explained-results.md. It measures the explanations: each must
-// name the right bug and no other, and its small case must be small and fail again. The commands are those of a user.
-// It prints each explanation, because only a reader can judge its words.
+// tools/explained.ts: `npm run tool -- explained`: explains failed runs of releases with known bugs, with the commands of a user.
+// Each explanation must prove the right bug and no other within 45 CPU s. Its minimal reproduction must have at most 10 faults and
+// steps, and fail again. The tool prints each explanation, because only a reader can judge its words, and then a table of all.
 // Finished rows are kept in etcdsim-out/explained.json as long as the code is the same.
-// Options: --jobs N (1), --only TEXT (rows that contain it; then no table is written), --saved (writes the table with the finished rows alone).
+// Options: --jobs N (1), --only TEXT (rows that contain it), --saved (prints the table with the finished rows alone).
 // Exit codes: 1 if an explanation is wrong, 4 if etcdsim failed.
 
 import {execFile} from 'node:child_process';
-import {mkdtempSync, rmSync, writeFileSync} from 'node:fs';
+import {mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {parseArgs, promisify} from 'node:util';
@@ -71,15 +71,9 @@ const ROWS: readonly Row[] = [
 const SIZE_MAX = 10;
 const CPU_SECONDS_MAX = 45;
 
-const TABLE = join(ROOT, 'tools/explained-results.md');
 const OUTPUT_BYTES_MAX = 256 * 1024 * 1024;
 
-const HEAD = `# Failures that were explained
-
-Made by \`npm run tool -- explained\`; do not edit. Each run fails because of the known bug in its row; a plan runs with its first seed that fails. "Right": that bug alone is
-named and proven within 45 s, and the small case has at most 10 faults and steps and fails again. Many cases are written with nothing to remove.
-[explanations.md](../docs/explanations.md) describes how the cause is found.
-
+const HEAD = `
 | command | cause that was found | faults, steps, members, operations | smallest case | CPU time | result |
 |---|---|---|---|---|---|
 `;
@@ -190,7 +184,7 @@ async function main(): Promise<number> {
     rmSync(folder, {recursive: true, force: true});
   }
   const lines = rows.map((row) => lineOf(row, resultOf(row)));
-  if (values.only === '') writeFileSync(TABLE, `${HEAD}${lines.join('')}`);
+  console.log(`${HEAD}${lines.join('')}`);
   const isGood = rows.every((row) => resultOf(row)?.problems.length === 0);
   return isGood ? EXIT_OK : EXIT_VIOLATION;
 }

@@ -12,7 +12,7 @@ const tool = (file: string, purpose: string): Tool => ({file, purpose});
 export const TOOLS: Readonly<Record<string, Readonly<Record<string, Tool>>>> = {
   'Test the checks': {
     mutants: tool('mutants/main.ts', 'puts defects into the model, and counts how many are found'),
-    'mutate-histories': tool('mutate-histories.ts', 'changes recorded runs, and counts how many changes are found'),
+    explained: tool('explained.ts', 'explains failures of known bugs, and checks each cause and reproduction'),
     'nothing-hides': tool('symptoms/nothing-hides.ts', 'measures whether accepted bugs hide other bugs'),
     'explain-failures': tool('explain-failures.ts', 'explains a failure of each given mutant or release, for a reader'),
     bench: tool('bench/main.ts', 'measures speed, memory, and which bugs the search finds'),
@@ -41,7 +41,6 @@ export const TOOLS: Readonly<Record<string, Readonly<Record<string, Tool>>>> = {
     transcripts: tool('transcripts.ts', 'the answers of real etcd 0.4 to 2.3'),
     'gateway-answers': tool('gateway-answers.ts', 'the answers of real JSON gateways'),
     upgrades: tool('upgrades.ts', 'docs/upgrade-table.md'),
-    explained: tool('explained.ts', 'tools/explained-results.md'),
   },
   'Prepare the long tests': {
     outside: tool('outside.ts', 'says what they would skip on this machine'),

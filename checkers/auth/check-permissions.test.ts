@@ -121,6 +121,8 @@ const LEGAL: readonly (readonly [string, Partial<RunEvidence>])[] = [
   ['cannot add a user', call('Auth/UserAdd', {name: 'mallory'}, 'alice', false)],
   ['cannot list keys of a lease', call('Lease/LeaseTimeToLive', {keys: true}, 'alice', false)],
   ['is named by a JWT after its deletion', call('Lease/LeaseTimeToLive', {keys: true}, 'deleted', true, {keys: []})],
+  ['root reads and writes any key', operation(txn('y', [put('z')], []), done, {user: 'root'})],
+  ['the response to a request without permission is lost', operation(range('b'), empty, {outcome: {kind: 'open'}})],
   ['root adds a user', call('Auth/UserAdd', {name: 'bob'}, 'root', true)],
 ];
 

@@ -34,6 +34,9 @@ test.each<[KvRequest, string?]>([
   [put('a'), 'value is provided'],
   [put('a'), 'lease is provided'],
   [txn(put('a'), put('b')), TWICE],
+  [range('a'), 'value is provided'],
+  [range('a'), 'lease is provided'],
+  [range('a'), TWICE],
   [range('a', 5), FUTURE],
 ])('%j cannot end with %s', (request, error) => {
   expect(found(request, error)).toEqual(['rejections']);

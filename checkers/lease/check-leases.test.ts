@@ -152,6 +152,7 @@ describe('Lease/LeaseTimeToLive', () => {
 
   test('returns what is left', () => {
     expect(judge({calls: asked(7, 2)})).toEqual([]);
+    expect(judge({calls: asked(7, 1)})).toEqual([]);
     expect(judge({calls: asked(8, 4)})).toEqual([expect.stringContaining('has 4 s left')]);
     expect(judge({calls: asked(8, 4), leases: [leaseOf([7.5, 5])]})).toEqual([]);
   });

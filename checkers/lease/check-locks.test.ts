@@ -70,3 +70,17 @@ test('Election/Leader: the owner of the oldest key', () => {
   expect(leader('n/b', 3)).toEqual([expect.stringContaining('"n/a" led')]);
   expect(leader('n/b', 5)).toEqual([expect.stringContaining('there was no leader')]);
 });
+
+test('a lock or a leadership can be reported late, or not at all', () => {
+  const leader = {name: 'n', key: 'n/b', revision: 3};
+  expect(judge('Lock/Lock', {name: 'n'}, {key: 'n/a', header: {revision: 2}}, 1e9)).toEqual([]);
+  expect(judge('Election/Campaign', {name: 'n'}, {leader}, 1e9)).toEqual([]);
+  const calls = ['Lock/Lock', 'Election/Campaign', 'Election/Proclaim', 'Election/Leader'].map((method) => ({
+    client: 0,
+    method,
+    request: {name: 'n'},
+    callUs: 0,
+    outcome: {kind: 'open'},
+  }));
+  expect(checkLocks({calls, store: storeOf(), times: new RequestTimes([deletion])})).toEqual([]);
+});

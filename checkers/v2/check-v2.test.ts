@@ -61,6 +61,10 @@ test.each<[string, LoggedCall]>([
   ['the next event', watch(6, node(7, 'y'), [60, 70])],
   ['events from before the first change, as after the conversion of data of 0.4', cleared(2, 8)],
   ['events that are no longer kept', cleared(5, 1_200)],
+  [
+    'a write whose response is lost',
+    {...set(9, 'z', [60, 70]), outcome: {kind: 'error', error: '', effect: 'unknown'}},
+  ],
   ['a request without a response', {...set(6, 'z', [0, 1]), outcome: {kind: 'open'}}],
 ])('%s is allowed', (_name, call) => {
   expect(judge([call])).toEqual([]);
