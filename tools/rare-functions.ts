@@ -4,14 +4,13 @@
 
 import {writeFileSync} from 'node:fs';
 import {must} from '../base/assert.ts';
-import {hashText} from '../base/digest.ts';
 import {InputError} from '../base/input-error.ts';
 import {workOfThread} from '../base/work.ts';
 import {targetsOf} from '../cli/campaign/campaign-targets.ts';
 import {EXIT_OK} from '../cli/exit-code.ts';
 import {useDriver} from '../cli/options/driver-option.ts';
-import {KnownBlocks} from '../cluster/engines/binary/etcd-blocks.ts';
-import {withCoverage} from '../cluster/engines/binary/etcd-functions.ts';
+import {decisionsOfAll} from '../cluster/engines/binary/branches/decisions.ts';
+import {type Covered, programHashesOf, tablesOf, withCoverage} from '../cluster/engines/binary/etcd-functions.ts';
 import {findBuilds} from '../cluster/engines/binary/find-builds.ts';
 import {onBuilds, overridesFor} from '../history/engine.ts';
 import {
@@ -27,6 +26,7 @@ import {FIRST_SEED, stageOf} from '../runs/baseline/differential/stage.ts';
 import type {Side} from '../runs/baseline/experiments/task.ts';
 import {runJob} from '../runs/jobs/run-job.ts';
 import {PARTS, SEARCH} from '../runs/spec.ts';
+import {shortName} from '../sim/linux/executable/go-table.ts';
 import {runTool} from './run-tool.ts';
 
 /** A function that more of the runs execute needs no help. */
@@ -35,13 +35,12 @@ const RARE_PART = {scenarios: 0.25, batches: 0.6} as const;
 const SEEDS: Readonly<Record<string, number>> = {search: 12};
 const SEARCH_SEED_COUNT = 500;
 const SEEDS_PER_FUNCTION = 4;
-const NO_BLOCKS = new Int32Array();
 
 interface Measured {
   readonly name: string;
   readonly work: number;
-  /** As `mvcc.(*store).Compact@3`. */
-  readonly blocks: readonly string[];
+  /** See pointsIn(). */
+  readonly points: readonly string[];
 }
 
 await runTool('rare-functions', async () => {
@@ -78,27 +77,35 @@ async function allScenariosOn({release, build}: Side): Promise<string[]> {
   return targets.map(({scenario}) => scenario).filter((scenario) => !PARTS.includes(scenario));
 }
 
-function functionOf(block: string): string {
-  return block.replace(/@\d+$/, '');
+const functionOf = (point: string): string => point.replace(/@-?\d+$/, '');
+
+/** Names what a run has reached: each function, and each branch or call in one, as `mvcc.(*store).Compact@ID`. */
+function pointsIn({build}: Side): (covered: Covered) => string[] {
+  const owners = new Map(decisionsOfAll(tablesOf(build)).map(({id, place}) => [id, shortName(place.function)]));
+  return ({functions = [], decisions = []}) => [...functions, ...decisions.map((id) => `${owners.get(id)}@${id}`)];
 }
 
 /**
- * For each function, the last seeds that were the first to reach one of its blocks, because those have the rarest ones. Only
+ * For each function, the last seeds that were the first to reach one of its branches, because those have the rarest ones. Only
  * runs that pass count, so the table leads to no problem of etcd.
  */
-async function seedsOn({release, build}: Side): Promise<RareFunctions> {
+async function seedsOn(side: Side): Promise<RareFunctions> {
+  const {release, build} = side;
+  const pointsOf = pointsIn(side);
   const overrides = overridesFor(onBuilds({[release]: build}));
-  const known = new KnownBlocks();
+  const known = {decisionsIn: programHashesOf(build), knownFunctions: [] as string[], knownDecisions: [] as number[]};
   const runs: [string, number][] = [];
   const places = new Map<string, number[]>();
   for (let seed = 1; seed <= SEARCH_SEED_COUNT; seed++) {
     const job = {scenario: SEARCH, seed, overrides, twice: false, wantRecord: false, hasNoPage: true};
-    const result = await runJob({...job, measuresCoverage: true, knownBlocks: known.hashes});
-    const {verdict, differences = [], newBlocks = [], work = 0} = result;
-    console.log(`${SEARCH} ${seed}: ${verdict}, ${newBlocks.length} new blocks`);
-    if (verdict !== 'ok' || differences.length > 0 || newBlocks.length === 0) continue;
-    known.add(newBlocks.map((block) => hashText(block)));
-    for (const name of new Set(newBlocks.map(functionOf)))
+    const result = await runJob({...job, ...known, measuresCoverage: true});
+    const {verdict, differences = [], functions = [], decisions = [], work = 0} = result;
+    const points = pointsOf(result);
+    console.log(`${SEARCH} ${seed}: ${verdict}, ${points.length} new functions, branches and calls`);
+    if (verdict !== 'ok' || differences.length > 0 || points.length === 0) continue;
+    known.knownFunctions.push(...functions);
+    known.knownDecisions.push(...decisions);
+    for (const name of new Set(points.map(functionOf)))
       places.set(name, [runs.length, ...(places.get(name) ?? [])].slice(0, SEEDS_PER_FUNCTION));
     runs.push([`${seed}`, work]);
   }
@@ -107,42 +114,45 @@ async function seedsOn({release, build}: Side): Promise<RareFunctions> {
   return {release, runs, functions: Object.fromEntries(rare)};
 }
 
-async function* scenariosOn({release, build}: Side, scenarios: readonly string[]): AsyncGenerator<Measured> {
+async function* scenariosOn(side: Side, scenarios: readonly string[]): AsyncGenerator<Measured> {
+  const {release, build} = side;
+  const pointsOf = pointsIn(side);
+  const measures = {measuresCoverage: true, decisionsIn: programHashesOf(build)};
   const overrides = overridesFor(onBuilds({[release]: build}));
   for (const scenario of scenarios) {
     const seedCount = SEEDS[scenario] ?? 1;
     const before = workOfThread();
-    const blocks: string[] = [];
+    const points: string[] = [];
     for (let seed = 1; seed <= seedCount; seed++) {
       const job = {scenario, seed, overrides, twice: false, wantRecord: false, hasNoPage: true};
-      const result = await runJob({...job, isOneOfMany: true, measuresCoverage: true, knownBlocks: NO_BLOCKS});
-      blocks.push(...(result.newBlocks ?? []));
+      points.push(...pointsOf(await runJob({...job, ...measures, isOneOfMany: true})));
     }
-    yield {name: scenario, work: Math.round((workOfThread() - before) / seedCount), blocks};
+    yield {name: scenario, work: Math.round((workOfThread() - before) / seedCount), points};
   }
 }
 
 async function* batchesOn(build: Side): AsyncGenerator<Measured> {
   const stage = stageOf({build, hasExemptions: true});
   const {all} = stage.batches;
+  const pointsOf = pointsIn(build);
   for (const batch of all) {
     const before = workOfThread();
     const run = async (): Promise<unknown> =>
       runScripts(stage.labs.build, batch.scripts(stage), {seed: FIRST_SEED, isWide: true});
-    const {newBlocks: blocks = []} = await withCoverage([], run, undefined, {knownBlocks: NO_BLOCKS});
-    yield {name: nameOfBatch(batch, all), work: workOfThread() - before, blocks};
+    const points = pointsOf(await withCoverage([], run, undefined, {decisionsIn: programHashesOf(build.build)}));
+    yield {name: nameOfBatch(batch, all), work: workOfThread() - before, points};
   }
 }
 
 async function tableOf(release: string, all: AsyncIterable<Measured>, rarePart: number): Promise<RareFunctions> {
   const runs: [string, number][] = [];
   const callers = new Map<string, Set<number>>();
-  for await (const {name, work, blocks} of all) {
+  for await (const {name, work, points} of all) {
     console.log(`${name}: the work of ${work} events`);
-    for (const one of blocks) callers.set(one, (callers.get(one) ?? new Set()).add(runs.length));
+    for (const one of points) callers.set(one, (callers.get(one) ?? new Set()).add(runs.length));
     runs.push([nameInTable(name), work]);
   }
-  const rare = [...Map.groupBy([...callers], ([block]) => functionOf(block))]
+  const rare = [...Map.groupBy([...callers], ([point]) => functionOf(point))]
     .map(([name, own]) => [name, deepestOf(own.map(([, places]) => places))] as const)
     .filter(([, places]) => places.length <= rarePart * runs.length)
     .sort(([a], [b]) => (a < b ? -1 : 1));
@@ -151,11 +161,11 @@ async function tableOf(release: string, all: AsyncIterable<Measured>, rarePart: 
 
 /**
  * The runs that go deepest into a function. Every run calls the loops in the background, but few get past their first lines. So
- * each block has one point, which its runs share, and a run needs half of the best score.
+ * each branch scores 1, which its runs share, and a run needs half of the best score.
  */
-function deepestOf(runsOfBlocks: readonly ReadonlySet<number>[]): number[] {
+function deepestOf(runsOfPoints: readonly ReadonlySet<number>[]): number[] {
   const scores = new Map<number, number>();
-  for (const places of runsOfBlocks)
+  for (const places of runsOfPoints)
     for (const place of places) scores.set(place, (scores.get(place) ?? 0) + 1 / places.size);
   const best = Math.max(...scores.values());
   return [...scores].flatMap(([place, score]) => (score >= best / 2 ? place : [])).sort((a, b) => a - b);

@@ -37,10 +37,6 @@ test('a second campaign is kept out; Ctrl-C is no pass, and the same command con
   // The first attempt has used that time.
   const last = await start('--time', '1s', '--json').end();
   expect([last.code, JSON.parse(last.stdout).outcome, resultsIn(out).length]).toEqual([0, 'passed', length]);
-  expect(JSON.parse(last.stdout).trust.metPairs.neverOccurred).toContainEqual({
-    kind: 'state',
-    names: expect.arrayContaining(['mixed releases']),
-  });
   expect(readManifest(out)).toMatchObject({spec: {id}, ended: 'time'});
   expect(readdirSync(out).filter((name) => name.startsWith('.'))).toEqual([]);
 });

@@ -35,7 +35,7 @@ const PLAN = {
 
 /** What a private job says about it. The plan is the user's own file, so its words do not count. */
 const TELLING = /33343|without.permission|had no permission|nested transaction/i;
-const COVERAGE = ['reached', 'pairs', 'met', 'counts'];
+const COVERAGE = ['reached', 'counts'];
 
 const filesIn = (folder) =>
   readdirSync(folder, {recursive: true, withFileTypes: true})

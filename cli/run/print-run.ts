@@ -229,7 +229,6 @@ const statisticsLines = (tally: Tally): string[] => [
     leaderlessUs: tally.total('leaderlessUs'),
     rejectedCount: tally.total('rejectedCount'),
   }),
-  `${counted(tally.pairs.size, 'pair')} of coverage points reached`,
 ];
 
 function skippedCaseLines({skipped, mistaken}: Tally): string[] {

@@ -194,9 +194,9 @@ async function findCauses(
   return listedCauses(results, explained, {overrides: base.overrides, seeds: hasAllSeeds ? range : undefined});
 }
 
-function growthLines({runs, marks, situations, pairs, functions, lastNewRun, hasStopped}: Growth): string[] {
+function growthLines({runs, marks, situations, functions, lastNewRun, hasStopped}: Growth): string[] {
   const places = functions === undefined ? `${marks} marked places` : `${functions} functions`;
-  const reached = `guided: ${places}, ${situations} situations of faults and ${pairs} pairs reached; run ${lastNewRun} of ${runs} was the last with a new one`;
+  const reached = `guided: ${places} and ${situations} situations of faults reached; run ${lastNewRun} of ${runs} was the last with a new one`;
   return hasStopped
     ? [reached, 'growth has stopped: more runs of these scenarios will rarely show something new']
     : [reached];
@@ -235,7 +235,6 @@ function documentOf({results: {tally}, end, guide, digests}: Finished, given: Do
     warnings: tally.warnings.length === 0 ? undefined : tally.warnings,
     skipped: tally.skipped.size === 0 ? undefined : Object.fromEntries(tally.skipped),
     marks: Object.fromEntries([...tally.marks].sort(([a], [b]) => (a < b ? -1 : 1))),
-    pairCount: tally.pairs.size,
     guided: guide?.growth,
     digests: given.digests === true ? digests : undefined,
   };

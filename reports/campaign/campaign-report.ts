@@ -320,9 +320,6 @@ export interface Trust {
   readonly isInterrupted?: boolean | undefined;
   /** Some of the runs with an error of etcdsim or without a verdict. */
   readonly undecidedRuns?: readonly ReportedRun[] | undefined;
-  /** Different pairs of situations that a member was in, one soon after the other. */
-  readonly pairCount?: number | undefined;
-  readonly metPairs?: MetPairs | undefined;
   /** Situations such as an installed snapshot: how often the runs have reached each, and how many runs. */
   readonly situationCounts?:
     | readonly {readonly name: string; readonly count: number; readonly runCount: number}[]
@@ -341,18 +338,6 @@ export interface Trust {
   readonly changedLines?: ChangedLines | undefined;
   /** Anything else that a reader must know, in sentences. */
   readonly warnings?: readonly string[] | undefined;
-}
-
-export type FeatureKind = 'setting' | 'option' | 'state' | 'recovery';
-
-/** Pairs of two features of different kinds. */
-export interface MetPairs {
-  /** All pairs of the features that have occurred. */
-  readonly count: number;
-  readonly metCount: number;
-  readonly neverOccurred: readonly {readonly kind: FeatureKind; readonly names: readonly string[]}[];
-  /** Each pair once, at the feature that has missed the larger share of its pairs. The largest share comes first. */
-  readonly neverMet: readonly {readonly name: string; readonly kind: FeatureKind; readonly others: readonly string[]}[];
 }
 
 /** One kind of first difference between the builds, in runs that pass. */

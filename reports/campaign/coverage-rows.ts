@@ -7,8 +7,6 @@ import type {
   ChangedLines,
   Coverage,
   CoveredFunctions,
-  FeatureKind,
-  MetPairs,
   ReportedLine,
 } from './campaign-report.ts';
 import type {TrustRow} from './trust-row.ts';
@@ -136,27 +134,5 @@ export function situationRow(counts: NonNullable<CampaignReport['trust']['situat
     text: missed.length === 0 ? reached : `${reached}; none of: ${someOf(missed)}`,
     tone: missed.length === 0 ? 'good' : 'warn',
     items: counts.map(({name, count, runCount}) => `${name}: ${grouped(count)}, in ${counted(runCount, 'run')}`),
-  };
-}
-
-const KINDS: Readonly<Record<FeatureKind, string>> = {
-  setting: 'settings',
-  option: 'options of requests',
-  state: 'states',
-  recovery: 'recoveries',
-};
-
-/** Some pairs cannot meet, so a miss is no warning. */
-export function metPairsRow({count, metCount, neverOccurred, neverMet}: MetPairs): TrustRow {
-  const absentCount = neverOccurred.flatMap(({names}) => names).length;
-  const absent = absentCount === 0 ? '' : `, not counting ${counted(absentCount, 'feature')} that never occurred`;
-  return {
-    label: 'pairs of settings, options, states and recoveries that were tested together',
-    text: `${grouped(metCount)} of ${grouped(count)}${absent}`,
-    tone: 'good',
-    items: [
-      ...neverOccurred.map(({kind, names}) => `${KINDS[kind]} that never occurred: ${names.join(', ')}`),
-      ...neverMet.map(({name, others}) => `${name} was never combined with: ${others.join(', ')}`),
-    ],
   };
 }

@@ -10,7 +10,7 @@ import {endText, experimentRows} from '../baseline/experiment-words.ts';
 import {counted, grouped, listed, someOf} from '../format.ts';
 import {nightText, undatedIn} from './age-words.ts';
 import type {CampaignReport, Outcome, ReportedCause, ReportedScenario} from './campaign-report.ts';
-import {branchRow, changedLineRows, changedText, metPairsRow, packageLines, situationRow} from './coverage-rows.ts';
+import {branchRow, changedLineRows, changedText, packageLines, situationRow} from './coverage-rows.ts';
 import {isActive, isRegression, isViolation} from './failing.ts';
 import {nameText} from './named.ts';
 import {spentText, timeAdvice} from './spent-time.ts';
@@ -263,7 +263,7 @@ export function contextParts(report: CampaignReport): string[] {
 
 /** The answers, in a fixed order. */
 export function trustRows(report: CampaignReport): TrustRow[] {
-  const {situations, pairCount, coverage, branches, avoided = [], warnings = []} = report.trust;
+  const {situations, coverage, branches, avoided = [], warnings = []} = report.trust;
   const changed = coverage && changedText(coverage);
   const counts = (label: string, count: number, tone: TrustRow['tone']): TrustRow => ({
     label,
@@ -292,8 +292,6 @@ export function trustRows(report: CampaignReport): TrustRow[] {
     counts('runs without a verdict', totalOf(report, 'unknownCount'), 'bad'),
     counts('accepted failed runs', totalOf(report, 'acceptedCount'), 'warn'),
     rest > 0 && {label: 'failed runs without a root cause', text: `${grouped(rest)}: see results.jsonl`, tone: 'bad'},
-    pairCount !== undefined && {label: 'pairs of coverage points reached', text: grouped(pairCount), tone: 'good'},
-    report.trust.metPairs && metPairsRow(report.trust.metPairs),
     report.trust.untestedApi && {
       label: 'not tested, because only the binary has it',
       text: report.trust.untestedApi.join(', '),

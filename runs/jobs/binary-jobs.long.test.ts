@@ -1,11 +1,9 @@
-// Jobs on real binaries: a wrong stored state gets its crash, etcd's assertions are findings, and blocks are measured.
+// Jobs on real binaries: a wrong stored state gets its crash, etcd's assertions are findings, and branches are measured.
 import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, describe, expect, test} from 'vitest';
-import {hashText} from '../../base/digest.ts';
 import {findCurrentBinaries} from '../../base/testing/outside.ts';
-import {KnownBlocks} from '../../cluster/engines/binary/etcd-blocks.ts';
 import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
 import {logFilesOf} from '../../explain/repeat/member-logs.ts';
 import {onBuilds, overridesFor} from '../../history/engine.ts';
@@ -76,9 +74,8 @@ describe.runIf(current !== undefined)('a job on a binary', () => {
 
   test('finds nothing in unchanged etcd with stalls, assertions and all commits read', async () => {
     const cluster = {readsEverySync: true, binaryFlags: {ETCD_VERIFY: 'all'}};
-    const result = await run(current, {cluster, faults: [STALLS]}, {measuresMet: true});
+    const result = await run(current, {cluster, faults: [STALLS]});
     expect(result).toMatchObject({verdict: 'ok', differences: undefined});
-    expect(result.met.ETCD_VERIFY).toContain('KV/Put lease');
   });
 
   test('reports an assertion of etcd that fails, in its words', async () => {
@@ -120,18 +117,17 @@ describe.runIf(current !== undefined)('a job on a binary', () => {
     expect(logged.work).toBe(plain.work);
   });
 
-  test('reports the functions and blocks that are not known, and is the same run whatever is known', async () => {
+  test('reports the functions and branches that are not known, and is the same run whatever is known', async () => {
     const plan = {faults: [STALLS]};
-    const known = new KnownBlocks();
-    const measured = (knownFunctions) =>
-      run(current, plan, {measuresCoverage: true, knownFunctions, knownBlocks: known.hashes});
+    const decisionsIn = Object.values(buildsAt(current)).map(({sha256}) => sha256);
+    const measured = (knownFunctions, knownDecisions) =>
+      run(current, plan, {measuresCoverage: true, decisionsIn, knownFunctions, knownDecisions});
     const first = await measured();
-    expect(first.newBlocks).toContain('etcdserver.(*EtcdServer).Put@1');
-    expect(first.newBlocks.length).toBeGreaterThan(3 * first.functions.length);
-    known.add(first.newBlocks.map((name) => hashText(name)).slice(0, -100));
-    const second = await measured(first.functions.slice(0, -10));
+    expect(first.functions).toContain('etcdserver.(*EtcdServer).Put');
+    const second = await measured(first.functions.slice(0, -10), first.decisions.slice(0, -100));
     expect(second.functions).toEqual(first.functions.slice(-10));
-    expect(second.newBlocks).toEqual(first.newBlocks.slice(-100));
+    expect(second.decisions.toSorted()).toEqual(first.decisions.slice(-100).toSorted());
+    expect(second.decisions).toHaveLength(process.arch === 'x64' ? 100 : 0);
     const {digest} = await run(current, plan);
     expect([first.digest, second.digest]).toEqual([digest, digest]);
   });

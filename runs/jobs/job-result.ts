@@ -12,7 +12,6 @@ import type {SameSeedResult} from '../baseline/runs/same-seed.ts';
 
 import type {PartRun} from '../comparison/experiment-job.ts';
 import type {Job} from './job.ts';
-import type {Met} from './pairs.ts';
 
 /** Every job has this much, also one that could not run or has thrown an exception. */
 export interface BasicResult {
@@ -48,9 +47,6 @@ export interface Documents {
 /** Of a RunJob whose run has ended. */
 export interface RunJobResult extends BasicResult, Documents, Covered {
   readonly digest: string;
-  /** Pairs of situations. */
-  readonly pairs: readonly string[];
-  readonly met?: Met | undefined;
   /** How often it has reached some situations. */
   readonly counts: Readonly<Record<string, number>>;
   /** Of a case: what it accepted, what was not judged, and whether it expected the failure. */

@@ -1,6 +1,5 @@
 // runs/jobs/job.ts: the kinds of work that a thread can get. They are plain data, because they are sent to it.
 
-import type {BlockHashes} from '../../cluster/engines/binary/etcd-blocks.ts';
 import type {PlanOverride} from '../../history/overrides.ts';
 import type {Repeated} from '../../history/run-record.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
@@ -23,8 +22,6 @@ interface BasicJob {
 
 /** What a run measures. */
 interface Measures {
-  /** Return which settings, options, states and recoveries have met. */
-  readonly measuresMet?: boolean | undefined;
   /** For binaries: return the functions that ran. */
   readonly measuresCoverage?: boolean | undefined;
   /** With it, these functions are left out, and cost no breakpoint. The run is the same whatever they are. */
@@ -33,9 +30,7 @@ interface Measures {
   readonly counted?: readonly string[] | undefined;
   /** With it, the executions of these lines are counted too. */
   readonly diff?: Change['diff'];
-  /** With it, the result has the blocks that ran and are not among these. The run is the same whatever they are. */
-  readonly knownBlocks?: BlockHashes | undefined;
-  /** Without those: the hashes of the binaries of which the result has the branches and calls that ran, except for the known ones. */
+  /** With it: the hashes of the binaries of which the result has the branches and calls that ran, except for the known ones. */
   readonly decisionsIn?: readonly string[] | undefined;
   readonly knownDecisions?: readonly number[] | undefined;
 }

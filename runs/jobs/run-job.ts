@@ -48,7 +48,6 @@ import {
   type RunJobResult,
   resultWithoutRun,
 } from './job-result.ts';
-import {metIn, pairsOf} from './pairs.ts';
 import {situationCountsOf} from './situation-counts.ts';
 
 const faultedFunctions = ({timeline}: Pick<RunRecord, 'timeline'>): string[] => [
@@ -121,8 +120,6 @@ async function makeRun(job: RunJob, seconds: () => number): Promise<RunJobResult
     availability,
     situations,
     situation: situationIn(run),
-    pairs: pairsOf(run),
-    met: job.measuresMet === true ? metIn(run) : undefined,
     counts: situationCountsOf(run),
     faulted: counted && faultedFunctions(run),
     leftOut: run.leftOut,

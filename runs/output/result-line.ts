@@ -10,7 +10,6 @@ import type {CostPart} from '../baseline/cost/part.ts';
 import type {PartSummary} from '../baseline/experiments/part-summary.ts';
 import type {SameSeedResult} from '../baseline/runs/same-seed.ts';
 import {decidingIdentity, type JobResult} from '../jobs/job-result.ts';
-import type {Met} from '../jobs/pairs.ts';
 import type {RunKey} from '../spec.ts';
 
 export const RESULTS_FILE = 'results.jsonl';
@@ -43,10 +42,6 @@ export interface ResultLine {
    * something.
    */
   readonly reached?: readonly string[];
-  /** Pairs of situations, omitted in the same way. */
-  readonly pairs?: readonly string[];
-  /** Settings, options, states and recoveries that have met, omitted in the same way. */
-  readonly met?: Met;
   /** Of a run of a campaign: how often it has reached the situations that the report counts. */
   readonly counts?: Readonly<Record<string, number>>;
   /** Go functions that binaries executed, omitted in the same way; those that differ from the baseline never are. */

@@ -3,8 +3,7 @@ import {GuidedSeeds} from './guided-seeds.ts';
 
 test.each([
   [{functions: ['wal.Repair']}, 1],
-  [{newBlocks: ['wal.Repair+7']}, 1],
-  [{pairs: ['restarted, then became the leader']}, 1],
+  [{decisions: [7]}, 1],
   [{}, 0],
 ])('of two runs that reach %j, the last with something new is number %d', (reached, lastNewRun) => {
   const guide = new GuidedSeeds();
@@ -23,7 +22,6 @@ test('growth stops when a quarter of the runs reached nothing new, but not in th
     runs: 30,
     marks: 1,
     situations: 0,
-    pairs: 0,
     lastNewRun: 1,
     hasStopped: false,
   });

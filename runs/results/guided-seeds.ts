@@ -1,8 +1,8 @@
 // runs/results/guided-seeds.ts: what the runs of `run --guided` have reached, and whether more runs still reach something new.
 
-import {hashText} from '../../base/digest.ts';
-import {KnownBlocks} from '../../cluster/engines/binary/etcd-blocks.ts';
+import {programHashesOf} from '../../cluster/engines/binary/etcd-functions.ts';
 import {engineOf, offers} from '../../history/engine.ts';
+import {buildsIn} from '../../history/overrides.ts';
 import type {RunJob} from '../jobs/job.ts';
 import type {JobResult} from '../jobs/job-result.ts';
 
@@ -16,8 +16,6 @@ export interface Growth {
   readonly marks: number;
   /** Different combinations of fault, role, phase of the store and call. */
   readonly situations: number;
-  /** Different pairs of situations. */
-  readonly pairs: number;
   /** Of binaries: the Go functions that have run. */
   readonly functions?: number;
   /** The number of the run that reached something new last; 0: none. */
@@ -28,32 +26,32 @@ export interface Growth {
 export class GuidedSeeds {
   private readonly marks = new Set<string>();
   private readonly situations = new Set<string>();
-  private readonly pairs = new Set<string>();
   private readonly functions = new Set<string>();
-  private readonly blocks = new KnownBlocks();
+  private readonly decisions = new Set<number>();
   private runs = 0;
   private lastNewRun = 0;
 
   /** The job, which on a binary also reports the code that it reaches. */
   measured(job: RunJob): RunJob {
-    return offers(engineOf(job), 'functions') ? {...job, measuresCoverage: true, knownBlocks: this.blocks.hashes} : job;
+    if (!offers(engineOf(job), 'functions')) return job;
+    const decisionsIn = Object.values(buildsIn(job.overrides) ?? {}).flatMap(programHashesOf);
+    return {...job, measuresCoverage: true, decisionsIn, knownDecisions: [...this.decisions]};
   }
 
   /** Remembers what the run has reached. */
   learn(result: JobResult): void {
-    const {marks, situations = [], pairs = [], functions = [], newBlocks = []} = result;
+    const {marks, situations = [], functions = [], decisions = []} = result;
     const before = this.reachedCount;
     this.runs++;
     for (const mark of Object.keys(marks)) this.marks.add(mark);
     for (const situation of situations) this.situations.add(situation);
-    for (const pair of pairs) this.pairs.add(pair);
     for (const name of functions) this.functions.add(name);
-    this.blocks.add(newBlocks.map((name) => hashText(name)));
+    for (const id of decisions) this.decisions.add(id);
     if (this.reachedCount > before) this.lastNewRun = this.runs;
   }
 
   private get reachedCount(): number {
-    return this.marks.size + this.situations.size + this.pairs.size + this.functions.size + this.blocks.count;
+    return this.marks.size + this.situations.size + this.functions.size + this.decisions.size;
   }
 
   get growth(): Growth {
@@ -63,7 +61,6 @@ export class GuidedSeeds {
       runs,
       marks: this.marks.size,
       situations: this.situations.size,
-      pairs: this.pairs.size,
       ...(this.functions.size === 0 ? {} : {functions: this.functions.size}),
       lastNewRun,
       hasStopped,

@@ -35,7 +35,6 @@ import {nightsBefore, pastOf} from '../state/state.ts';
 import {branchesOf} from './branches.ts';
 import {changedLinesOf, coverageOf, untestedApiOf} from './coverage.ts';
 import {KNOWN_MARKS} from './known-marks.ts';
-import {metPairsOf} from './met-pairs.ts';
 import {outcomeOf} from './outcome.ts';
 import type {ReportInput} from './report-input.ts';
 import {spentTimeOf} from './spent-time.ts';
@@ -129,8 +128,6 @@ function trustOf(input: ReportInput, entries: readonly Entry[], cost: CostSummar
     shards,
     isInterrupted: !isFinished(file),
     undecidedRuns: undecidedRuns(tally),
-    pairCount: tally.pairs.size,
-    metPairs: metPairsOf(tally, engineOf(spec).program === 'model' && isSimulated),
     situationCounts: situationCountsIn(spec, tally),
     coverage: hasOnlyCost(spec) ? undefined : coverageOf(spec, tally),
     branches: branchesOf(spec, tally.decisions),

@@ -13,7 +13,6 @@ import {CostTally} from '../comparison/cost-tally.ts';
 import {DifferentialTally} from '../comparison/differential-tally.ts';
 import {ExperimentTally} from '../comparison/experiment-tally.ts';
 import {CASE_MISTAKE, isWithoutRun, type JobResult} from '../jobs/job-result.ts';
-import {MetSoFar} from '../jobs/pairs.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import type {SavedRun} from '../output/result-store.ts';
 import {type CampaignSpec, inTurnsOf, optionalScenariosOf, realKeyOf, scenariosOf} from '../spec.ts';
@@ -82,8 +81,6 @@ const KEPT_MAX = 100;
 export class Tally {
   /** How often each mark was reached. Lines omit repetitions, so only whole results give the exact numbers. */
   readonly marks = new Map<string, number>();
-  readonly pairs = new Set<string>();
-  readonly met = new MetSoFar();
   /** By situation: how often it was reached, and in how many runs. */
   readonly situations = new Map<string, {readonly count: number; readonly runCount: number}>();
   /** The Go functions that binaries have executed, and the plans that were the first to get further into some. */
@@ -145,8 +142,6 @@ export class Tally {
     if (releases.some((release) => !row.releases.includes(release)))
       row.releases = inOrder([...row.releases, ...releases]);
     for (const mark of line.reached ?? []) increase(this.marks, mark, 1);
-    for (const pair of line.pairs ?? []) this.pairs.add(pair);
-    this.met.add(line.met);
     this.addSituations(line.counts ?? details?.result.counts ?? {});
     this.addCoverage(scenario, line);
     for (const id of line.decisions ?? []) this.decisions.add(id);
@@ -240,7 +235,6 @@ export class Tally {
     row.leaderlessUs += result.availability?.leaderlessUs ?? 0;
     row.rejectedCount += result.availability?.rejectedCount ?? 0;
     for (const [mark, count] of Object.entries(result.marks)) increase(this.marks, mark, count);
-    for (const pair of result.pairs ?? []) this.pairs.add(pair);
     if (result.verdict === 'ok') for (const {name} of result.leftOut ?? []) increase(this.leftOutCounts, name, 1);
     this.addIncomplete(result);
   }

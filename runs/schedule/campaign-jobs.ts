@@ -6,6 +6,7 @@ import {join} from 'node:path';
 import {must} from '../../base/assert.ts';
 import {hashText} from '../../base/digest.ts';
 import {RECORD_FILE} from '../../base/run-files.ts';
+import {programHashesOf} from '../../cluster/engines/binary/etcd-functions.ts';
 import {engineOf, offers, releasesWithBinary} from '../../history/engine.ts';
 import {choiceOf, planFileIn, planFileOverride} from '../../history/overrides.ts';
 import {type Plan, releasesOf} from '../../scenarios/plan/plan.ts';
@@ -37,7 +38,7 @@ export function measuredJob(spec: CampaignSpec, run: RunKey, local: LocalFiles):
   const change = spec.baseline;
   const measuresCoverage = offers(engineOf(spec), 'functions');
   const build = buildWithDecisions(spec);
-  const decisionsIn = build && [build.sha256, ...(build.driver === undefined ? [] : [build.driver.sha256])];
+  const decisionsIn = build && programHashesOf(build);
   return {...jobOf(spec, run, local), measuresCoverage, decisionsIn, counted: change?.changed, diff: change?.diff};
 }
 

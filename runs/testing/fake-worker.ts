@@ -58,7 +58,6 @@ function resultOf({scenario, seed, plant}: Job, findings: readonly Finding[]): R
     verdict,
     findings,
     digest: '00000000000000ff',
-    pairs: [],
     counts: {},
     notes: [],
     ...statistics,

@@ -106,7 +106,7 @@ export async function phaseBenches(path: string | undefined, quick: boolean): Pr
   const overrides = isBinary ? overridesFor(onBuilds(findBuilds([{path, place: `--binary ${path}`}]))) : [];
   const job = {scenario: 'search', overrides, wantRecord: false, hasNoPage: true, twice: false};
   const knownFunctions: string[] = [];
-  const measures = {measuresMet: true, measuresCoverage: isBinary, knownFunctions};
+  const measures = {measuresCoverage: isBinary, knownFunctions};
   const runSeeds = async (first: number, count: number): Promise<PhaseClock> => {
     const clock = new PhaseClock(isBinary);
     for (let seed = first; seed < first + count; seed++)

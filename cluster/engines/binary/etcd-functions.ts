@@ -8,7 +8,6 @@ import {type CodeObserver, type CountedPlace, Coverage} from '../../../sim/linux
 import {nameOfLine} from '../../../sim/linux/traps/stall-places.ts';
 import {idsIn, witnessesOf} from './branches/decisions.ts';
 import {driverPathOf, locateBuild, sha256Of} from './build-file.ts';
-import {type BlockHashes, unknownBlocksOf} from './etcd-blocks.ts';
 
 /** Old releases have other import paths, and some builds have their libraries in a vendor folder. */
 const OWN = /^(?:[^[(]*\/vendor\/)?(?:go\.etcd\.io\/|github\.com\/coreos\/(?:etcd|bbolt))/;
@@ -107,8 +106,6 @@ export const coverageOf: Observers = (path) => observers?.(path);
 export interface Covered {
   /** The Go functions of etcd, raft and bbolt that members, proxies and the driver have executed, in the order of their first calls. */
   readonly functions?: readonly string[] | undefined;
-  /** If known blocks were given: the others that they have executed (etcd-blocks.ts). */
-  readonly newBlocks?: readonly string[] | undefined;
   /** If the job has named binaries for that: the ids of their branches and calls that have run (branches/decisions.ts). */
   readonly decisions?: readonly number[] | undefined;
   /** How often they have called the counted functions and reached the changed lines (`file:line`), up to a limit. */
@@ -125,10 +122,8 @@ interface CountedLines {
 
 /** What earlier runs have executed. It gets no breakpoints, and is not reported again. */
 interface Reached {
-  /** Absent: blocks are not measured. */
-  readonly knownBlocks?: BlockHashes | undefined;
   readonly knownFunctions?: readonly string[] | undefined;
-  /** The hashes of the binaries whose branches and calls are measured in place of blocks. */
+  /** The hashes of the binaries whose branches and calls are measured. */
   readonly decisionsIn?: readonly string[] | undefined;
   readonly knownDecisions?: readonly number[] | undefined;
 }
@@ -138,7 +133,7 @@ export async function withCoverage<T>(
   counted: readonly string[] | undefined,
   run: () => Promise<T>,
   diff?: CountedLines & {readonly ofDriver?: CountedLines | undefined},
-  {knownBlocks, knownFunctions, decisionsIn, knownDecisions = []}: Reached = {},
+  {knownFunctions, decisionsIn, knownDecisions = []}: Reached = {},
 ): Promise<Covered & {readonly result: T}> {
   if (counted === undefined) return {result: await run()};
   const programs = [diff, diff?.ofDriver].filter((one) => one !== undefined);
@@ -155,11 +150,9 @@ export async function withCoverage<T>(
     const ownLines = placesIn(programs.filter(({sha256}) => sha256 === sha256Of(path)));
     const own = ownFunctionsOf(table);
     const hasDecisions = decisionsIn?.includes(sha256Of(path) ?? '') === true;
-    const blocks = hasDecisions
-      ? witnessesOf(table, knownDecisions)
-      : knownBlocks && unknownBlocksOf({table, own}, knownBlocks);
+    const witnesses = hasDecisions ? witnessesOf(table, knownDecisions) : undefined;
     const awaited = own.filter(({name}) => !known.has(name));
-    coverages.set(table, new Coverage(table, awaited, [...entries, ...ownLines], blocks));
+    coverages.set(table, new Coverage(table, awaited, [...entries, ...ownLines], witnesses));
     return coverages.get(table);
   }, run);
   const all = [...coverages.values()];
@@ -168,9 +161,8 @@ export async function withCoverage<T>(
   for (const [name, count] of all.flatMap((one) => [...one.calls])) calls[name] = (calls[name] ?? 0) + count;
   const deciding = lines.length > 0 ? lines.map(({name}) => name) : counted;
   const executesChange = deciding.some((name) => Object.hasOwn(calls, name));
-  const ran = [...new Set(all.flatMap(({ranBlocks}) => [...ranBlocks]))];
-  const blocks = decisionsIn === undefined ? knownBlocks && {newBlocks: ran} : {decisions: idsIn(ran)};
-  return {result, functions, calls, ...blocks, ...(deciding.length === 0 ? {} : {executesChange})};
+  const decisions = decisionsIn && {decisions: idsIn(all.flatMap(({ranBlocks}) => [...ranBlocks]))};
+  return {result, functions, calls, ...decisions, ...(deciding.length === 0 ? {} : {executesChange})};
 }
 
 /** What coverage can say about a binary and its driver. */
@@ -185,6 +177,9 @@ export interface KnownFunctions {
 /** Of the binary and of its driver, as far as they can be read. Throws InputError if the binary is missing. */
 export const tablesOf = (build: Build): GoTable[] =>
   [locateBuild(build), driverPathOf(build)].flatMap((path) => (path === undefined ? [] : (tableOf(path) ?? [])));
+
+/** For `decisionsIn`: the binary and its driver. */
+export const programHashesOf = ({sha256, driver}: Build): string[] => [sha256, ...(driver ? [driver.sha256] : [])];
 
 /** Throws InputError if the file is missing. */
 export function functionsOf(build: Build, changed: readonly string[] = []): KnownFunctions {

@@ -5,7 +5,6 @@ import {must} from '../../../base/assert.ts';
 import {isCasePath} from '../../../base/case-path.ts';
 import type {Job} from '../../../runs/jobs/job.ts';
 import type {JobResult} from '../../../runs/jobs/job-result.ts';
-import {MetSoFar} from '../../../runs/jobs/pairs.ts';
 import type {BlocksOptions} from '../../../runs/jobs/run-jobs.ts';
 import {runBlocks} from '../../../runs/jobs/run-jobs.ts';
 import type {LocalFiles} from '../../../runs/local-files.ts';
@@ -34,18 +33,14 @@ export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, optio
   const {local, campaignJobs = new CampaignJobs(spec, local)} = options;
   const stored = new Set<string>();
   const changed = new Set(spec.baseline?.changed);
-  const met = new MetSoFar();
   // Lines omit these, so runs need not measure them.
   const knownFunctions = new Set<string>();
   const noted = new NotedDecisions(spec);
   const resultOf = (run: RunKey, job: Job, made: JobResult): RunResult => {
     // With a secret, the job has another seed than the one by which the campaign knows its run.
-    const result = runResultOf(
-      {...made, seed: run.seed},
-      run.release,
-      {has: (name) => stored.has(name) && !changed.has(name)},
-      met,
-    );
+    const result = runResultOf({...made, seed: run.seed}, run.release, {
+      has: (name) => stored.has(name) && !changed.has(name),
+    });
     const hasState = options.campaignJobs !== undefined && !isCasePath(run.scenario);
     const deepened = hasState ? noted.deepenedBy(result.line) : [];
     const isKept = hasState && (deepened.length > 0 || made.functions?.some((name) => !stored.has(name)) === true);
@@ -67,7 +62,6 @@ export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, optio
     return {
       jobs: begun.map(({run, job}) => ({
         ...job,
-        measuresMet: true,
         knownFunctions: [...knownFunctions],
         knownDecisions: noted.knownTo(run),
       })),
@@ -78,12 +72,11 @@ export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, optio
         });
         await queue.finish(block, results);
         for (const result of results) {
-          const {reached = [], pairs = [], functions = []} = result.line;
-          for (const name of [...reached, ...pairs, ...functions]) stored.add(name);
+          const {reached = [], functions = []} = result.line;
+          for (const name of [...reached, ...functions]) stored.add(name);
           for (const name of functions) if (!changed.has(name)) knownFunctions.add(name);
           noted.add(result.line);
           campaignJobs.learn(result.line);
-          met.add(result.line.met);
           options.onResult?.(result);
         }
       },
@@ -91,18 +84,15 @@ export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, optio
   }, options);
 }
 
-/** `stored`: marks, pairs and functions that the queue has. All of them in each line would make it twenty times as long. */
+/** `stored`: marks and functions that the queue has. All of them in each line would make it twenty times as long. */
 export function runResultOf(
   result: JobResult,
   release: string | undefined,
   stored: Pick<ReadonlySet<string>, 'has'>,
-  storedMet = new MetSoFar(),
 ): RunResult {
   const {verdict, record, logs, findings, calls = {}, counts = {}, faulted = [], decisions = []} = result;
   const reached = Object.keys(result.marks).filter((mark) => !stored.has(mark));
-  const pairs = (result.pairs ?? []).filter((pair) => !stored.has(pair));
   const functions = (result.functions ?? []).filter((name) => !stored.has(name));
-  const met = storedMet.newIn(result.met);
   const {run, ...rest} = lineOf(result);
   const line = {
     run,
@@ -112,8 +102,6 @@ export function runResultOf(
     work: result.work,
     ...(faulted.length === 0 ? {} : {faulted}),
     ...(reached.length === 0 ? {} : {reached}),
-    ...(pairs.length === 0 ? {} : {pairs}),
-    ...(met && {met}),
     ...(Object.keys(counts).length === 0 ? {} : {counts}),
     ...(functions.length === 0 ? {} : {functions}),
     ...(decisions.length === 0 ? {} : {decisions}),
