@@ -1,5 +1,6 @@
 // checkers/processes/go-stacks.ts: stacks of running Go programs for findings, in the form in which Go prints them.
 
+import {inPackages, LOGGERS} from '../../base/go-packages.ts';
 import type {GoFrame, Goroutine} from '../../base/go-process.ts';
 import {plainFunctionName} from '../../history/findings/crash-site.ts';
 
@@ -7,14 +8,24 @@ const STACKS_SHOWN = 8;
 const FRAMES_SHOWN = 24;
 
 /** Go's library, and the libraries through which every call, write and line of the log goes. */
-const OF_LIBRARIES =
-  /^(?:runtime|syscall|linux|unix|os|poll|net|io|bufio|bytes|strings|slices|maps|sync|atomic|time|context|reflect|strconv|fmt|log|json|zap|zapcore|capnslog|fileutil|proto|impl|semver)\./;
+const isOfLibrary = inPackages(
+  'runtime',
+  'system calls',
+  'files',
+  'network',
+  'locks',
+  'text',
+  'data',
+  'units',
+  'other logs',
+  ...LOGGERS,
+);
 /** A goroutine that waits in one of these is not idle: another one holds what it needs. */
 const CONTENDED = /^(?:runtime\.chansend|sync\.\(\*(?:RW)?Mutex\)\.R?Lock|sync\.\(\*WaitGroup\)\.Wait)/;
 
 /** The innermost frame that is not one of a library. */
 export const ownFrameOf = (stack: readonly GoFrame[]): GoFrame | undefined =>
-  stack.find(({name}) => !OF_LIBRARIES.test(name)) ?? stack.at(-1);
+  stack.find(({name}) => !isOfLibrary(name)) ?? stack.at(-1);
 
 /** The function of that frame. Causes are named after it. */
 export function placeOf(stack: readonly GoFrame[]): string {

@@ -1,16 +1,18 @@
 // explain/story/go-stack.ts: Go stacks for a story: read from the text of a panic, and cut to what a reader needs.
+import {inPackages, LOGGERS} from '../../base/go-packages.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {StoryEvent, StoryFrame} from '../../reports/story/story.ts';
 import {shortName} from '../../sim/linux/executable/go-table.ts';
 
 /** Frames in which nothing is decided: they raise or log a panic, make a system call, or start a goroutine. */
-const PLUMBING = /^(?:panic$|runtime\.(?:goexit|gopanic)|zap(?:core)?\.|capnslog\.|log\.|syscall\.|linux\.|poll\.)/;
+const OF_PANIC = /^(?:panic$|runtime\.(?:goexit|gopanic))/;
+const isOutput = inPackages('system calls', 'other logs', ...LOGGERS);
 /** Go's library and the helpers through which every write, sync and line of the log goes. */
-const HELPERS =
-  /^(?:runtime|syscall|linux|unix|os|poll|io|ioutil|bufio|sync|fileutil|bbolt|zap|zapcore|capnslog)\.|\(\*zapRaftLogger\)/;
+const isHelper = inPackages('runtime', 'system calls', 'files', 'locks', ...LOGGERS);
+const FURTHER_HELPERS = /^bbolt\.|\(\*zapRaftLogger\)/;
 const FRAMES_SHOWN = 8;
 
-export const isOfEtcd = ({name}: Pick<StoryFrame, 'name'>): boolean => !HELPERS.test(name);
+export const isOfEtcd = ({name}: Pick<StoryFrame, 'name'>): boolean => !isHelper(name) && !FURTHER_HELPERS.test(name);
 
 /** gRPC's generated code has a function such as `_KV_Range_Handler` on the stack of each request. */
 export const hasCrashedIn = (rpc: string, findings: readonly Pick<Finding, 'stack'>[]): boolean =>
@@ -28,7 +30,7 @@ export function framesIn(text: string): StoryFrame[] {
 /** The innermost frames, and every changed one. A file keeps only its folder, because the rest differs between builds. */
 export function shownFrames(frames: readonly StoryFrame[], changed: readonly string[]): StoryFrame[] {
   return frames
-    .filter(({name}) => !PLUMBING.test(name))
+    .filter(({name}) => !OF_PANIC.test(name) && !isOutput(name))
     .map(({name, file, line}) => ({
       name,
       file: file.split('/').slice(-2).join('/'),

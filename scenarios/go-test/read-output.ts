@@ -1,4 +1,5 @@
 // scenarios/go-test/read-output.ts: what `go test -v` says about one test: whether it has run, and why it has failed.
+import {inPackages} from '../../base/go-packages.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {masked} from '../../history/findings/masked.ts';
 import {partsOf} from './framing.ts';
@@ -21,7 +22,8 @@ const SUBTEST_BEGINS = /^=== RUN +(\S+\/\S+)$/;
 const CRASH = /^(?:panic|fatal error): .*?(?= \[recovered.*\]$|$)/;
 const FRAME = /^\t(\S+\/)?([^\s/]+\.go:\d+)/;
 /** A panic passes through these on its way. */
-const NOT_THE_PLACE = /^(?:panic\(|runtime\.|testing\.|internal\/|sync\.|go\.uber\.org\/zap|log\.)/;
+const isPlumbing = inPackages('runtime', 'system calls', 'locks', 'tests', 'logger', 'other logs');
+const isNotThePlace = (call: string): boolean => /^(?:panic\(|internal\/)/.test(call) || isPlumbing(call);
 /** Of testify, whose other lines say what is wrong. */
 const USELESS = /^(?:Error Trace:|Test:|\S+\.go:\d+$)/;
 const MESSAGE_LENGTH_MAX = 300;
@@ -104,7 +106,7 @@ export class TestOutput {
     if (crash === undefined || crash.source !== '' || crash.message.includes('test timed out')) return;
     const [, , source] = FRAME.exec(line) ?? [];
     if (source === undefined) crash.caller = line;
-    else if (!NOT_THE_PLACE.test(crash.caller)) crash.source = source;
+    else if (!isNotThePlace(crash.caller)) crash.source = source;
   }
 
   /** The test is marked as failed. `t.Error` prints its message right before that, and `t.Log` looks the same. */

@@ -1,5 +1,6 @@
 // cluster/control/faults/function-fault.ts: the fault that stalls or crashes a binary at one of its Go functions.
 import {hashText} from '../../../base/digest.ts';
+import {inPackages, LOGGERS} from '../../../base/go-packages.ts';
 import type {GoFrame} from '../../../base/go-process.ts';
 import {noteOf} from '../../../history/notes.ts';
 import {type FunctionTrap, LOG_MOMENT, MOMENTS} from '../../../sim/function-traps.ts';
@@ -32,14 +33,15 @@ export function matcherOf({
 }
 
 /** The frames that every line of the log has on top of its stack. */
-const OF_LOGGER = /^(?:zap|capnslog)\.|\(\*zapRaftLogger\)/;
+const isLogger = inPackages(...LOGGERS);
+const isOfLogger = ({name}: GoFrame): boolean => isLogger(name) || name.includes('(*zapRaftLogger)');
 
 /** All lines of the log are one moment, so `oneIn` chooses among the functions that write them. */
 function counts(fault: FunctionFault, name: string, stack: () => GoFrame[]): boolean {
   const within = fault.within?.toLowerCase();
   if (within !== undefined && !stack().some((frame) => frame.name.toLowerCase().includes(within))) return false;
   if (name !== LOG_MOMENT || fault.oneIn === 1) return true;
-  return isPicked(stack().find((frame) => !OF_LOGGER.test(frame.name))?.name ?? '', fault);
+  return isPicked(stack().find((frame) => !isOfLogger(frame))?.name ?? '', fault);
 }
 
 const placeOf = ({name, oneIn, within}: FunctionFault): string =>

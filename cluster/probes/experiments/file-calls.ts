@@ -1,5 +1,6 @@
 // cluster/probes/experiments/file-calls.ts: names the system calls on files that a move makes, and lets one of them fail. A name has
 // no line in it, so it means the same call in another build.
+import {inPackages} from '../../../base/go-packages.ts';
 import type {GoFrame} from '../../../base/go-process.ts';
 
 /** One call, as `fdatasync in wal.(*WAL).sync`, with the functions on its stack. */
@@ -12,7 +13,9 @@ export interface FileCall {
 }
 
 /** These packages only pass a call on. */
-const PASSES_ON = /^(?:0x|(?:syscall|linux|unix|os|poll|io|ioutil|bufio|filepath|fs|runtime|fileutil)\.)/;
+const isOfFiles = inPackages('runtime', 'system calls', 'files');
+/** A frame in code that the Go program does not have is named by its address. */
+const passesOn = (name: string): boolean => name.startsWith('0x') || isOfFiles(name);
 
 /** `reached` returns true to make the call fail. */
 export function fileCallTrap(
@@ -22,7 +25,7 @@ export function fileCallTrap(
   const hits = new Map<string, number>();
   return (systemCall, stack) => {
     const functions = stack.map(({name}) => name);
-    const call = `${systemCall} in ${functions.find((name) => !PASSES_ON.test(name))}`;
+    const call = `${systemCall} in ${functions.find((name) => !passesOn(name))}`;
     const hit = (hits.get(call) ?? 0) + 1;
     hits.set(call, hit);
     return reached({call, member, hit, functions});

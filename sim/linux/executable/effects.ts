@@ -1,5 +1,6 @@
 // sim/linux/executable/effects.ts: the instructions of a Go function whose moment another goroutine can notice, unless it has a data race.
 
+import {inPackages} from '../../../base/go-packages.ts';
 import {isAtomicCall} from '../traps/preemption.ts';
 import type {GoFunction, GoTable} from './go-table.ts';
 
@@ -13,9 +14,11 @@ export interface Effect {
 
 const SYNCHRONIZING =
   /^(?:sync\.\(\*(?:RW)?Mutex\)\.|runtime\.(?:chansend1|chanrecv[12]|selectgo|selectnb\w+|closechan)$)/;
-/** They allocate, compute, log or count. `go` and `defer` start more. */
-const PURE =
-  /^(?:runtime\.(?!newproc|deferreturn)|(?:internal\/(?:runtime|bytealg)|bytes|strings|strconv|slices|sort|maps|math|errors|fmt|encoding|unicode|reflect|context|time|go\.uber\.org\/zap|github\.com\/prometheus|google\.golang\.org\/protobuf)\b(?!\.Sleep))|\/traceutil\./;
+/** They allocate, compute, log or count. */
+const computes = inPackages('runtime', 'text', 'data', 'logger', 'metrics');
+/** `go` and `defer` start more, and a sleep lets others run. */
+const IMPURE = /^(?:runtime\.(?:newproc|deferreturn)|time\.Sleep)/;
+const isPure = (name: string): boolean => computes(name) && !IMPURE.test(name);
 
 const known = new WeakMap<GoFunction, readonly Effect[]>();
 
@@ -29,7 +32,7 @@ export function effectsIn(table: GoTable, one: GoFunction): readonly Effect[] {
       const callee = kind === 'call' ? table.at(one.address + target) : undefined;
       const {fullName = ''} = callee ?? {};
       const synchronizes = SYNCHRONIZING.test(fullName) || isAtomicCall(table, fullName);
-      return callee !== undefined && (synchronizes || !PURE.test(callee.fullName))
+      return callee !== undefined && (synchronizes || !isPure(callee.fullName))
         ? [{address, synchronizes, callee: callee.name}]
         : [];
     });

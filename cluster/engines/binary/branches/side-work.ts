@@ -1,16 +1,22 @@
 // cluster/engines/binary/branches/side-work.ts: code that makes no decision of its own: logging, metrics, assertions, the passing on of
 // errors, and what the compiler adds. A test learns nothing by reaching it, or by switching it off.
+import {inPackages} from '../../../../base/go-packages.ts';
 import type {FlowBlock} from '../../../../sim/linux/executable/go-flow.ts';
 import type {Instruction} from '../../../../sim/linux/processors/processor.ts';
 import type {EtcdFunction} from './etcd-source.ts';
 
 const ASSERTS = /^runtime\.gopanic$|\.(?:Panic|Fatal)f?$|\/verify\.|^os\.Exit$/;
 const OF_COMPILER = /^runtime\.(?:gcWriteBarrier|wbMove|wbZero|morestack|panic[A-Za-z]|goPanic)/;
-const OBSERVES =
-  /^(?:go\.uber\.org\/|zap\.|zapcore\.|log\.|(?:github\.com\/)?prometheus|go\.opentelemetry\.io\/|(?:.*\/)?(?:traceutil|grpclog|v2stats)\.)|\.(?:[wW]arnOf|log[A-Z]|ReportEvent)\w*$|Metrics?$/;
+const isOfObservers = inPackages('logger', 'other logs', 'metrics');
+/** etcd's own functions that log or count. */
+const OWN_OBSERVERS = /(?:^|\/)v2stats\.|\.(?:[wW]arnOf|log[A-Z]|ReportEvent)\w*$|Metrics?$/;
+const observes = (name: string): boolean => isOfObservers(name) || OWN_OBSERVERS.test(name);
+
 /** They only make the texts and values for those. */
-const PREPARES =
-  /^(?:runtime\.(?!newproc|chan|closechan|select|mapassign|mapdelete)|fmt\.|strconv\.|strings\.|errors\.|time\.(?!Sleep)|.*go-humanize\.)|\.(?:String|Error|Errorf|StringSlice)$|(?:togRPC|Context)Error$|\.(?:To|to|Wrap)\w*Err(?:or)?$/;
+const isOfTexts = inPackages('runtime', 'text', 'units');
+const ACTS = /^(?:runtime\.(?:newproc|chan|closechan|select|mapassign|mapdelete)|time\.Sleep)/;
+const OWN_TEXTS = /\.(?:String|Error|Errorf|StringSlice)$|(?:togRPC|Context)Error$|\.(?:To|to|Wrap)\w*Err(?:or)?$/;
+const prepares = (name: string): boolean => (isOfTexts(name) && !ACTS.test(name)) || OWN_TEXTS.test(name);
 
 const isCall = ({kind}: Instruction): boolean => kind === 'call' || kind === 'indirect call';
 
@@ -19,11 +25,11 @@ function updatesMetric(code: EtcdFunction, block: readonly Instruction[], call: 
   const statement = call.kind === 'indirect call' ? code.statementOf(call) : undefined;
   if (statement === undefined) return false;
   const own = block.filter((one) => one.at < call.at && code.lineBeside(statement, one) === statement.place.line);
-  return own.some((one) => one.readsGlobal === true || OBSERVES.test(code.calleeOf(one)));
+  return own.some((one) => one.readsGlobal === true || observes(code.calleeOf(one)));
 }
 
 const isOfLogger = (code: EtcdFunction, one: Instruction): boolean =>
-  OBSERVES.test(code.calleeOf(one)) || code.framesOf(one).some(({name}) => OBSERVES.test(name));
+  observes(code.calleeOf(one)) || code.framesOf(one).some(({name}) => observes(name));
 
 /** Its result is a field of a line of the log. */
 function isForMessage(code: EtcdFunction, block: readonly Instruction[], call: Instruction): boolean {
@@ -59,8 +65,7 @@ export function isSideWork(code: EtcdFunction, {blocks, isForNonNil}: Body): boo
       const callee = code.calleeOf(call);
       if (ASSERTS.test(callee)) hasAsserted = true;
       else if (isOfLogger(code, call) || updatesMetric(code, instructions, call)) hasObserved = true;
-      else if (!PREPARES.test(callee) && !isDeferred(code, call) && !isForMessage(code, instructions, call))
-        return false;
+      else if (!prepares(callee) && !isDeferred(code, call) && !isForMessage(code, instructions, call)) return false;
     }
   }
   return hasAsserted || (blocks.some(({leaves}) => leaves) ? isForNonNil : hasObserved);
