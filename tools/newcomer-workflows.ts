@@ -1,9 +1,10 @@
 // tools/newcomer-workflows.ts: the nightly templates with the real package, which their first job builds from the git URL of the
-// last commit. cli/pull-request/ci-jobs.long.test.ts runs all jobs of all templates, with a package that needs no build.
+// last commit. cli/pull-request/ci-jobs.long.test.ts runs all jobs of all templates, with a package that is installed only once.
 import {join} from 'node:path';
 import {EXIT_OK, EXIT_UNKNOWN} from '../cli/exit-code.ts';
 import {gitUrlOf} from '../cli/testing/ci-package.ts';
 import {CiSystem, type JobResult} from '../cli/testing/ci-system.ts';
+import {FIXED_SECRET} from '../cli/testing/fixed-secret.ts';
 import {ROOT} from './source-files.ts';
 
 const SMALL = {SCENARIOS: 'healthy --for 100ms --members 1 --release 3.5 --seeds 1..4 --jobs 1', MIN_RUNS: '1'};
@@ -29,7 +30,7 @@ export async function tryNight({system, npm, environment, onPacked}: Night): Pro
   const ci = new CiSystem({npm: npm.bin, variables: SMALL, source: gitUrlOf(ROOT), environment});
   const file = `${system}-nightly.yml`;
   const run = (name: string): Promise<JobResult> =>
-    system === 'github' ? ci.github(file, name, {shard: 1}) : ci.gitlab(file, `etcdsim-${name}`);
+    system === 'github' ? ci.github(file, name, {shard: 1, secret: FIXED_SECRET}) : ci.gitlab(file, `etcdsim-${name}`);
   try {
     for (const {name, exitCode, text} of JOBS) {
       const startMs = performance.now();

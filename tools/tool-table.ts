@@ -44,6 +44,7 @@ export const TOOLS: Readonly<Record<string, Readonly<Record<string, Tool>>>> = {
   },
   'Prepare the long tests': {
     outside: tool('outside.ts', 'says what they would skip on this machine'),
+    'install-package': tool('install-package.ts', 'installs the tarball of this checkout, and prints its command'),
     drivers: tool('drivers.ts', 'builds the drivers of the releases in .ci/etcd/, and prints folders for --binary'),
   },
 };

@@ -1,12 +1,12 @@
-// cli/testing/ci-package.ts: a git repository with a package whose command starts this checkout. Like etcdsim, it works only
-// after npm has run its `prepare`, but that takes no time and needs no registry. `npm run tool -- newcomer` installs the real one.
+// cli/testing/ci-package.ts: a git repository with a package whose command starts the installed tarball of this checkout. Like
+// etcdsim, it works only after npm has run its `prepare`, but that takes no time and needs no registry, so each job can install
+// it. `npm run tool -- newcomer` lets the jobs build and install the real one.
 import {execFileSync} from 'node:child_process';
 import {mkdirSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {pathToFileURL} from 'node:url';
 import {shellWord} from '../../reports/reproduce.ts';
-
-const PROGRAM = join(import.meta.dirname, '../../bin/etcdsim');
+import {installedProgram} from './installed-package.ts';
 
 /** Returns what it has printed. */
 export const git = (cwd: string, ...words: readonly string[]): string =>
@@ -31,7 +31,7 @@ export function makePackage(folder: string): string {
   mkdirSync(folder);
   const manifest = {name: 'etcdsim', version: '0.0.0', bin: 'start', scripts: {prepare: 'cp source start'}};
   writeFileSync(join(folder, 'package.json'), JSON.stringify(manifest));
-  writeFileSync(join(folder, 'source'), `#!/bin/sh\nexec ${shellWord(PROGRAM)} "$@"\n`, {mode: 0o755});
+  writeFileSync(join(folder, 'source'), `#!/bin/sh\nexec ${shellWord(installedProgram())} "$@"\n`, {mode: 0o755});
   commitAll(folder);
   return gitUrlOf(folder);
 }

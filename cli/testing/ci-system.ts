@@ -7,6 +7,7 @@ import {delimiter, dirname, join} from 'node:path';
 import {parse} from 'yaml';
 import {must} from '../../base/assert.ts';
 import {commitAll, git, makePackage} from './ci-package.ts';
+import {installedProgram} from './installed-package.ts';
 
 type Variables = Readonly<Record<string, string>>;
 
@@ -102,11 +103,11 @@ export class CiSystem {
     rmSync(this.root, {recursive: true, force: true});
   }
 
-  /** One job of a GitHub workflow; `shard` and `build`: its values in the matrix. */
+  /** One job of a GitHub workflow; `shard` and `build`: its values in the matrix. `variables`: for this job alone. */
   async github(
     file: string,
     name: string,
-    {id = 1, attempt = 1, shard = 0, build = 'binary', secret = ''} = {},
+    {id = 1, attempt = 1, shard = 0, build = 'binary', secret = '', variables = {}} = {},
   ): Promise<JobResult> {
     const workflow = this.read(file);
     const context: Readonly<Record<string, unknown>> = {
@@ -129,7 +130,11 @@ export class CiSystem {
       if (step.run === undefined) this.act(step, result.folder);
       else {
         this.options.onStep?.(file, step.run);
-        await this.run(['sh', '-ec', step.run], {...workflow.env, ...job.env, ...step.env, ...own, ...event}, result);
+        await this.run(
+          ['sh', '-ec', step.run],
+          {...workflow.env, ...job.env, ...step.env, ...own, ...event, ...variables},
+          result,
+        );
       }
     }
     return result;
@@ -194,7 +199,7 @@ export class CiSystem {
   /** etcdsim itself, outside of any job. */
   async etcdsim(...args: string[]): Promise<JobResult> {
     const result = this.newJob();
-    await this.run([join(ROOT, 'bin/etcdsim'), ...args], {}, result);
+    await this.run([installedProgram(), ...args], {}, result);
     return result;
   }
 

@@ -10,7 +10,8 @@ test.each<[string[], string[]]>([
   [['CONTRIBUTING.md', 'tools/tidy.test.ts', 'sim/deleted.long.test.ts'], []],
   [['README.md'], ['newcomer', 'site']],
   [['docs/disk-faults.md'], ['newcomer', 'site', 'slow']],
-  [['driver/main.go'], ['go']],
+  [['driver/main.go'], ['go', 'nights']],
+  [['runs/spec.ts'], ['long', 'newcomer', 'site', 'known-bugs', 'mutants', 'upgrades', 'outages']],
   [
     ['reports/run/page.browser.long.test.ts', 'cli/start.slow.test.ts'],
     ['pages', 'slow'],

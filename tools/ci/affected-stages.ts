@@ -14,10 +14,15 @@ const RULES: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^(docs\/(architecture\.md|contributors\/|decisions\/)|CONTRIBUTING\.md)/, []],
   [/^(docs\/.*|[A-Z]+)\.md$|^docs\/pictures\//, ['newcomer', 'site']],
   [/^docs\//, OF_PRODUCT],
-  [/^driver\//, ['go']],
+  [/^driver\//, ['go', 'nights']],
   // The trials on real clusters use only `upgrade` and `recover`, and `recover` reads logs with the code of `diagnose`.
   [/^(cli|commands)\/(upgrade|recover|diagnose)\//, [...OF_PRODUCT, 'upgrades', 'outages']],
   [/^(cli|commands)\/(pull-request|serve|stress|debug)\/|^reports\/page\//, OF_PRODUCT],
+  // Neither the supervisor nor the comparison with real etcd uses these.
+  [
+    /^(runs|explain|reports)\/|^(cli|commands)\/campaign\//,
+    [...OF_PRODUCT, 'known-bugs', 'mutants', 'upgrades', 'outages'],
+  ],
   [/^tools\/site\//, ['site']],
   [/^tools\/docs\//, OF_PRODUCT],
   [/^tools\/mutants\//, ['long', 'mutants']],

@@ -25,6 +25,7 @@ const STAGES: Readonly<Record<string, readonly string[]>> = {
     'findWorkflowChecks',
     'findNpms',
   ],
+  nights: [...NEW, 'findGo', 'findNpms'],
 };
 
 /** Only test support and tools can import outside.ts for a test. */

@@ -7,7 +7,7 @@ import {expect, onTestFinished, test} from 'vitest';
 import {ROOT} from '../source-files.ts';
 
 const STAGES =
-  'checks quick slow commands pages old-etcd new-etcd go services known-bugs mutants newcomer site arm64 fidelity upgrades outages'.split(
+  'checks quick slow commands pages old-etcd new-etcd go services nights known-bugs mutants newcomer site arm64 fidelity upgrades outages'.split(
     ' ',
   );
 const INSTALLERS = [
@@ -138,7 +138,7 @@ function runChanged(newFile: string, ...args: string[]) {
 }
 
 test.each([
-  ['tools/site/a.ts', [], ['checks', 'quick', 'go', 'site']],
+  ['tools/site/a.ts', [], ['checks', 'quick', 'go', 'nights', 'site']],
   ['tools/site/a.ts', ['HEAD'], ['checks', 'quick', 'site']],
   ['unknown.ts', [], STAGES],
 ])('with the new file %s, --changed %j runs %j', (newFile, args, stages) => {
