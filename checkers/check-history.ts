@@ -86,7 +86,7 @@ const MODELS: Readonly<Record<HistoryFormat, readonly HistoryModel[]>> = {
   etcdsim: ['etcd'],
 };
 
-/** Judges a whole text. Throws InputError. */
+/** @forTests Judges a whole text, which commands give in pieces. Throws InputError. */
 export function checkHistory(text: string, options: CheckHistoryOptions): CheckedHistory {
   const checker = createHistoryChecker(options);
   checker.push(text);

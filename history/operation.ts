@@ -107,7 +107,7 @@ export type KvRequest = KvStep & {
   readonly streamed?: boolean | undefined;
 };
 
-export const STEP_RPCS: Readonly<Record<KvStep['kind'], string>> = {
+const STEP_RPCS: Readonly<Record<KvStep['kind'], string>> = {
   range: 'KV/Range',
   put: 'KV/Put',
   'delete-range': 'KV/DeleteRange',
