@@ -2,6 +2,7 @@
 
 import {fileURLToPath} from 'node:url';
 import {expect, test, vi} from 'vitest';
+import {isFullSweep} from '../base/testing/sample.ts';
 import {StepRecording} from '../cluster/evidence/step-recording.ts';
 import {runCaseFile} from '../library/file/run-file.ts';
 import type {Story} from '../reports/story/story.ts';
@@ -274,15 +275,18 @@ test('clients that stay without a valid token on 3.3 belong to #12165', async ()
   expect((await findSuspect(planRepeatable(run), UNLIMITED)).cure).toMatchObject({ids: ['12165']});
 });
 
-test('the bug of a smaller run is not blamed if its fix helps the original run only by chance', async () => {
-  // Reduced to one member, this run also fails because 0.4 does not sync its log then.
-  const plan = parsePlan({planVersion: 1, ...LOST_INDEX}, 'test');
-  const {record} = runPlan(plan, {seed: 2});
-  // The fix changes responses of the v2 API, but no event.
-  const fixed = runPlan(plan, {seed: 2, fixes: ['2245']}).record;
-  expect(fixed.statistics.eventCount).toBe(record.statistics.eventCount);
-  expect(fixed.digest).not.toBe(record.digest);
-  const run = failedRunIn(record, plan);
-  const explanation = run && (await explainRun(run, {command: '', limits: {...limits, trialsMax: 300}}));
-  expect(explanation?.story.cause).toMatchObject({ids: ['2245']});
-});
+test.runIf(isFullSweep)(
+  'the bug of a smaller run is not blamed if its fix helps the original run only by chance',
+  async () => {
+    // Reduced to one member, this run also fails because 0.4 does not sync its log then.
+    const plan = parsePlan({planVersion: 1, ...LOST_INDEX}, 'test');
+    const {record} = runPlan(plan, {seed: 2});
+    // The fix changes responses of the v2 API, but no event.
+    const fixed = runPlan(plan, {seed: 2, fixes: ['2245']}).record;
+    expect(fixed.statistics.eventCount).toBe(record.statistics.eventCount);
+    expect(fixed.digest).not.toBe(record.digest);
+    const run = failedRunIn(record, plan);
+    const explanation = run && (await explainRun(run, {command: '', limits: {...limits, trialsMax: 300}}));
+    expect(explanation?.story.cause).toMatchObject({ids: ['2245']});
+  },
+);

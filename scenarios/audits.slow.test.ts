@@ -2,6 +2,7 @@
 // correct members, and .ci/run with a mutant for each part that 3.3 has.
 
 import {expect, test} from 'vitest';
+import {sampled} from '../base/testing/sample.ts';
 import {fixableBugsIn} from './known-bugs/catalogue.ts';
 import {parsePlan} from './plan/plan.ts';
 import {PLAN_VERSION} from './plan/plan-schema.ts';
@@ -36,14 +37,17 @@ test.each([
   expect(runPlan(planWith(part, {...cluster, release}), {seed: 1}).record.findings).toEqual([]);
 });
 
-test.each(['keys', 'watches', 'leases', 'users', 'members'])('the audit of %s is repeated after an upgrade', (part) => {
-  const {findings, timeline} = runScenario(`audit-${part}`, {
-    seed: 3,
-    overrides: [{path: 'path', value: '3.5.33,3.6.14'}],
-  });
-  expect(findings).toEqual([]);
-  expect(timeline.filter((event) => event.kind === 'note' && event.text === `audit of ${part}`)).toHaveLength(2);
-});
+test.each(sampled(['keys', 'watches', 'leases', 'users', 'members'], 2))(
+  'the audit of %s is repeated after an upgrade',
+  (part) => {
+    const {findings, timeline} = runScenario(`audit-${part}`, {
+      seed: 3,
+      overrides: [{path: 'path', value: '3.5.33,3.6.14'}],
+    });
+    expect(findings).toEqual([]);
+    expect(timeline.filter((event) => event.kind === 'note' && event.text === `audit of ${part}`)).toHaveLength(2);
+  },
+);
 
 test.each([
   [{release: '3.2.32'}, {steps: [{kind: 'audit', part: 'users', rounds: 1}]}, 'etcd 3.3 or newer'],

@@ -5,6 +5,7 @@
 import {readdirSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 import {describe, expect, test} from 'vitest';
+import {sampled} from '../base/testing/sample.ts';
 import {decodeRunRecord, encodeRunRecord} from '../history/record-text.ts';
 import type {Case} from '../library/api/case.ts';
 import {isAsExpected} from '../library/file/bisect.ts';
@@ -43,7 +44,12 @@ function boundariesOf(one: Case): string[] {
 
 const verified = new Set([...KNOWN_BUGS.values()].map((bug) => `${bug.case}.case.ts`));
 
-describe.each(cases.map(({file, one}) => [one.title, file, one] as const))('%s', (title, file, one) => {
+describe.each(
+  sampled(
+    cases.map(({file, one}) => [one.title, file, one] as const),
+    30,
+  ),
+)('%s', (title, file, one) => {
   const {options} = one;
   const release = defaultRelease(one);
   /** The run on the default release, if the first test has made it for the second. */

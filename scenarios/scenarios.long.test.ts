@@ -2,6 +2,7 @@
 
 import {describe, expect, test} from 'vitest';
 import {InputError} from '../base/input-error.ts';
+import {sampled} from '../base/testing/sample.ts';
 import {isClientFaultKind} from '../cluster/control/faults/fault-settings.ts';
 import {findPlant} from '../cluster/plants.ts';
 import {decodeRunRecord, encodeRunRecord} from '../history/record-text.ts';
@@ -94,7 +95,12 @@ describe('runs', () => {
   // For the last three, seed 1 draws a plan that takes two to five times as long.
   const SEEDS = {search: 2, 'rare-elections': 3, 'upgrade-then-rollback': 4, 'grow-with-learners': 3};
 
-  test.each(SCENARIOS.map(({name}) => name))('%s: a seed finds nothing, and gives the same digest twice', (name) => {
+  test.each(
+    sampled(
+      SCENARIOS.map(({name}) => name),
+      12,
+    ),
+  )('%s: a seed finds nothing, and gives the same digest twice', (name) => {
     const seed = SEEDS[name] ?? 1;
     const first = sharedRun(name, seed);
     expect(first.findings).toEqual([]);

@@ -5,6 +5,7 @@ import {mkdtempSync, readdirSync, readFileSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
+import {isFullSweep} from '../../base/testing/sample.ts';
 import {LAGGING_FOLLOWERS, planText} from '../../scenarios/testing/plans.ts';
 import {NEWEST_35, NEWEST_36} from '../../server-core/release/testing/newest.ts';
 
@@ -45,7 +46,7 @@ test('run --guided reports the same growth', () => {
   expect(guided.lastNewRun).toBeGreaterThan(1);
 });
 
-test('upgrade: the same problems, workarounds and number of runs, with a range of seeds', () => {
+test.runIf(isFullSweep)('upgrade: the same problems, workarounds and number of runs, with a range of seeds', () => {
   const command = `upgrade --path ${NEWEST_35},${NEWEST_36},3.7.3 --was none --members 1 --use plain --cluster-history fresh,restored --seeds 5..5 --json`;
   const {problems, seeds} = JSON.parse(sameWithAnyJobs(command));
   expect([seeds, problems[0].cause.ids, problems[0].cause.ways[0].seed]).toEqual([
@@ -55,7 +56,7 @@ test('upgrade: the same problems, workarounds and number of runs, with a range o
   ]);
 });
 
-test('bisect: tables come in the order of the cases, rows in that of the releases', () => {
+test.runIf(isFullSweep)('bisect: tables come in the order of the cases, rows in that of the releases', () => {
   // The first case takes longer.
   const tables = JSON.parse(sameWithAnyJobs('known-bugs verify 14025 6145 --releases 3.0.4,3.5.3-3.5.6 --json'));
   expect(tables.map(({rows}) => rows.map(({releases}) => releases.join()))).toEqual([
@@ -64,6 +65,6 @@ test('bisect: tables come in the order of the cases, rows in that of the release
   ]);
 });
 
-test('disk-faults', () => {
+test.runIf(isFullSweep)('disk-faults', () => {
   expect(sameWithAnyJobs('disk-faults --only directories --release 3.5')).toContain(NEWEST_35);
 });

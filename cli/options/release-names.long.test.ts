@@ -5,6 +5,7 @@ import {mkdtempSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
+import {sampled} from '../../base/testing/sample.ts';
 import {NEWEST_35} from '../../server-core/release/testing/newest.ts';
 
 const PROGRAM = join(import.meta.dirname, '../../bin/etcdsim');
@@ -44,27 +45,32 @@ const one = etcdsim([
 writeFileSync(join(folder, 'run.json'), one.stdout);
 etcdsim(['data-dir', 'export', 'run.json', 'm1']);
 
-test.each([
-  [['run', 'healthy', '--seed', '1', ...SMALL, '--release', 'v3.5.16']],
-  [['run', 'healthy', '--seed', '1', ...SMALL, '--set', 'cluster.release=v3.5.16']],
-  [['run', 'healthy', '--seed', '1', ...SMALL, '--set', 'cluster.release="v3.5.16"']],
-  [['scenarios', 'show', 'rolling-upgrade', '--path', 'v3.5.16,v3.6.4', '--json']],
-  [
+test.each(
+  sampled(
     [
-      'scenarios',
-      'show',
-      'rolling-upgrade',
-      '--path',
-      '3.5.16,3.6.4',
-      '--cluster-history',
-      'came-from:v3.4.23',
-      '--json',
+      [['run', 'healthy', '--seed', '1', ...SMALL, '--release', 'v3.5.16']],
+      [['run', 'healthy', '--seed', '1', ...SMALL, '--set', 'cluster.release=v3.5.16']],
+      [['run', 'healthy', '--seed', '1', ...SMALL, '--set', 'cluster.release="v3.5.16"']],
+      [['scenarios', 'show', 'rolling-upgrade', '--path', 'v3.5.16,v3.6.4', '--json']],
+      [
+        [
+          'scenarios',
+          'show',
+          'rolling-upgrade',
+          '--path',
+          '3.5.16,3.6.4',
+          '--cluster-history',
+          'came-from:v3.4.23',
+          '--json',
+        ],
+      ],
+      // This release has the fix, so no time goes into an explanation.
+      [['known-bugs', 'find', '18089', '--release', 'v3.5.16']],
+      [['data-dir', 'import', 'm1', '--release', 'v3.5.16']],
     ],
-  ],
-  // This release has the fix, so no time goes into an explanation.
-  [['known-bugs', 'find', '18089', '--release', 'v3.5.16']],
-  [['data-dir', 'import', 'm1', '--release', 'v3.5.16']],
-])('etcdsim %j', (args) => {
+    3,
+  ),
+)('etcdsim %j', (args) => {
   const {status, stdout, stderr} = etcdsim(args);
   expect(stderr).toBe('');
   const plain = etcdsim(args.map((word) => word.replaceAll(/v(?=3\.)/g, '')));

@@ -1,7 +1,9 @@
 // Stored failures with every command that repeats them, stored plans and cases, and the folders of runs that could collide.
+
 import {mkdirSync, readdirSync, readFileSync, writeFileSync} from 'node:fs';
 import {dirname, join} from 'node:path';
 import {expect, test, vi} from 'vitest';
+import {sampled} from '../../base/testing/sample.ts';
 import {etcdsim, jsonIn, STORED_NAMES, unpackStored} from '../testing/stored.ts';
 
 vi.setConfig({testTimeout: 600_000});
@@ -21,7 +23,12 @@ const linesIn = (path: string) =>
     .split('\n')
     .map((line) => JSON.parse(line));
 
-test.each(STORED_NAMES.filter((name) => /failing|small/.test(name)))('%s is a violation', async (name) => {
+test.each(
+  sampled(
+    STORED_NAMES.filter((name) => /failing|small/.test(name)),
+    5,
+  ),
+)('%s is a violation', async (name) => {
   const at = unpackStored();
   const {status, stdout} = await etcdsim('run', at(name), '--json', '--no-explain', '--out', at('out'));
   const {verdict, digest, repeated} = JSON.parse(stdout);
@@ -100,13 +107,15 @@ test('another digest is an error only if the same code wrote the record as it is
 });
 
 // The plan of `clients` needs a program, so stored-binaries.long.test.ts runs it.
-test.each(STORED_NAMES.filter((name) => /plan-(?!clients)|case\.yaml|format-2\/(passing|case)-run/.test(name)))(
-  '%s runs',
-  async (name) => {
-    const at = unpackStored();
-    expect((await etcdsim('run', at(name), '--seed', '1', '--out', at('out'))).status).toBe(0);
-  },
-);
+test.each(
+  sampled(
+    STORED_NAMES.filter((name) => /plan-(?!clients)|case\.yaml|format-2\/(passing|case)-run/.test(name)),
+    4,
+  ),
+)('%s runs', async (name) => {
+  const at = unpackStored();
+  expect((await etcdsim('run', at(name), '--seed', '1', '--out', at('out'))).status).toBe(0);
+});
 
 test('results.jsonl is continued with all its fields, and --accept takes the stored file', async () => {
   const at = unpackStored();

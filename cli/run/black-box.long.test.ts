@@ -1,10 +1,12 @@
 // Nothing above the port depends on the observers inside the model: with --black-box, scenarios and cases run, replay,
 // shrink and are explained.
+
 import {spawnSync} from 'node:child_process';
 import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
+import {isFullSweep} from '../../base/testing/sample.ts';
 import {checkNamed} from '../../history/findings/checks.ts';
 import {LAGGING_FOLLOWERS, LOST_WRITE, planText} from '../../scenarios/testing/plans.ts';
 
@@ -28,7 +30,7 @@ function expectSmallRun(folder: string) {
   expect(read(`${folder}/index.html`)).toContain('</html>');
 }
 
-test('scenarios with faults, restores and old releases pass, twice with the same digest', () => {
+test.runIf(isFullSweep)('scenarios with faults, restores and old releases pass, twice with the same digest', () => {
   const scenarios = ['swarm', 'disaster-recovery', 'upgrade-from-0.4'];
   const {status, stdout} = etcdsim(
     'run',
@@ -62,7 +64,7 @@ test('a deliberate defect is found, proven, shrunk and told', () => {
   expectSmallRun('o/healthy-12-stale-read');
 });
 
-test('a known bug is not named from outside, but the release that fixes it is', () => {
+test.runIf(isFullSweep)('a known bug is not named from outside, but the release that fixes it is', () => {
   writeFileSync(join(cwd, 'lost.json'), planText(LOST_WRITE));
   const {stdout} = etcdsim('run', 'lost.json', '--seed', '4', '--black-box', '--out', 'o');
   expect(stdout).toMatch(/^FAILED {2}.*\nPossibly fixed in 3\.4\.21;/);

@@ -1,9 +1,11 @@
 // `etcdsim upgrade` as a gate in CI: many clusters in one call, changes, accepted conditions, and the cache.
+
 import {spawnSync} from 'node:child_process';
 import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
+import {sampled} from '../../base/testing/sample.ts';
 import {NEWEST_36} from '../../server-core/release/testing/newest.ts';
 import {fleetOf} from '../testing/fleet.ts';
 
@@ -228,7 +230,7 @@ test('each member is judged with its own settings, in any order of the files', (
   );
 }, 300_000);
 
-test.each(['0.8.0', '0.9.0'])(
+test.each(sampled(['0.8.0', '0.9.0'], 1))(
   'the gate of %s gives the same table, and its page has all its warnings',
   (version) => {
     const archive = join(import.meta.dirname, `../testing/stored/${version}/gate.tar.gz`);

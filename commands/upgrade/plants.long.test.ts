@@ -1,8 +1,10 @@
 // Each deliberate defect (cluster/plants.ts) in each kind of run. All kinds have one end and one judge, so each finds every defect that it can meet.
+
 import {mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, describe, expect, test} from 'vitest';
+import {sampled} from '../../base/testing/sample.ts';
 import {PLANTS} from '../../cluster/plants.ts';
 import {type Setting, usualIn} from '../../deployment/steps/setting.ts';
 import {failureOf} from '../../deployment/steps/walk.ts';
@@ -81,7 +83,12 @@ test('the table has every defect', () => {
   expect(Object.keys(WAYS)).toEqual(PLANTS.map(({name}) => name));
 });
 
-describe.each(PLANTS.map((plant) => [plant.name, plant] as const))('%s', (name, plant) => {
+describe.each(
+  sampled(
+    PLANTS.map((plant) => [plant.name, plant] as const),
+    6,
+  ),
+)('%s', (name, plant) => {
   const {case: steps = '', upgrade: setting = ''} = WAYS[name] ?? {};
   const defectsOf = (hasDefect: boolean) => (hasDefect ? {defects: plant.defects} : {});
 

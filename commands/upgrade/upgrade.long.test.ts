@@ -1,6 +1,7 @@
 // Answers to "is this upgrade safe?" that are known from upstream's reports and from real servers. Only a part of the settings, to be quick.
 
 import {expect, test} from 'vitest';
+import {isFullSweep} from '../../base/testing/sample.ts';
 import type {MemberData} from '../../cluster/engines/model/simulated-options.ts';
 import type {Stage} from '../../deployment/steps/route.ts';
 import {alternatives, alternativesFrom, mergedRoute, pathThrough} from '../../deployment/steps/route.ts';
@@ -46,7 +47,7 @@ test('members that joined as learners before 3.5.20 need the newest 3.5 first (#
 
 const SOLE: Allowed = {...QUIET, members: ['1'], past: ['fresh'], use: ['plain', 'health', 'leases']};
 
-test('from 2.3 to 3.0: real servers exit in the same two ways', async () => {
+test.runIf(isFullSweep)('from 2.3 to 3.0: real servers exit in the same two ways', async () => {
   const only: Allowed = {
     ...QUIET,
     members: ['3'],
@@ -62,21 +63,24 @@ test('from 2.3 to 3.0: real servers exit in the same two ways', async () => {
   expect(problems.map(({cause}) => cause.ids)).toEqual([['5833'], ['6883']]);
 });
 
-test('from 0.4 to 2.0: as on real servers, keys that were created after the last snapshot are lost', async () => {
-  const only: Allowed = {...QUIET, members: ['1', '3'], past: ['fresh']};
-  const answer = await answerTo('0.4.9 2.0.13', {only});
-  expect(summaryOf(answer)).toEqual([
-    'not-safe-if',
-    [
-      'created-on-0.4',
-      'fewer than 10,000 entries were ever written',
-      'On 0.4.9, start each member once with --snapshot-count=10 and write 15 keys, then continue',
-    ],
-  ]);
-  expect(answer.problems[0]?.cause.ways[0].failure.message).toContain(
-    'lost a key that was created with prevExist=false',
-  );
-});
+test.runIf(isFullSweep)(
+  'from 0.4 to 2.0: as on real servers, keys that were created after the last snapshot are lost',
+  async () => {
+    const only: Allowed = {...QUIET, members: ['1', '3'], past: ['fresh']};
+    const answer = await answerTo('0.4.9 2.0.13', {only});
+    expect(summaryOf(answer)).toEqual([
+      'not-safe-if',
+      [
+        'created-on-0.4',
+        'fewer than 10,000 entries were ever written',
+        'On 0.4.9, start each member once with --snapshot-count=10 and write 15 keys, then continue',
+      ],
+    ]);
+    expect(answer.problems[0]?.cause.ways[0].failure.message).toContain(
+      'lost a key that was created with prevExist=false',
+    );
+  },
+);
 
 test('keys of the v2 API keep 3.6 from starting; without them, a cluster that began with etcd 2 can be upgraded', async () => {
   const setting = {...usualIn({}), members: '1'} as const;
@@ -117,15 +121,18 @@ test('a new machine is on before its member is added, so nothing keeps the next 
   for (const seed of [1, 2, 3, 4]) expect(await failureOf(walk, {seed})).toBeUndefined();
 });
 
-test('new machines with the newest 3.5 inherit old records: each needs a restart before 3.6', async () => {
-  const only: Allowed = {...QUIET, members: ['3'], past: ['fresh'], writes: ['many']};
-  const answer = await answerTo(`3.5.16 ${NEWEST_35} ${NEWEST_36}`, {by: 'replacing', only});
-  expect(answer.safety).not.toBe('no-problem-found');
-  expect(answer.problems[0]?.cause.ids).toEqual(['19557']);
-  expect(answer.problems[0]?.workaround?.advice).toBe(
-    `On ${NEWEST_35}, restart every member once more before you continue`,
-  );
-});
+test.runIf(isFullSweep)(
+  'new machines with the newest 3.5 inherit old records: each needs a restart before 3.6',
+  async () => {
+    const only: Allowed = {...QUIET, members: ['3'], past: ['fresh'], writes: ['many']};
+    const answer = await answerTo(`3.5.16 ${NEWEST_35} ${NEWEST_36}`, {by: 'replacing', only});
+    expect(answer.safety).not.toBe('no-problem-found');
+    expect(answer.problems[0]?.cause.ids).toEqual(['19557']);
+    expect(answer.problems[0]?.workaround?.advice).toBe(
+      `On ${NEWEST_35}, restart every member once more before you continue`,
+    );
+  },
+);
 
 test('no new machine can join during a downgrade, but the binaries can be replaced', async () => {
   const only: Allowed = {...QUIET, members: ['3'], past: ['fresh']};

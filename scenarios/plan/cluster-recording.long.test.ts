@@ -1,5 +1,7 @@
 // What is written down about a cluster's life is enough for the checks of checkers/cluster, and true.
+
 import {describe, expect, test} from 'vitest';
+import {isFullSweep} from '../../base/testing/sample.ts';
 import {decodeRunRecord, encodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {planOf, runScenario} from '../run-scenario.ts';
@@ -129,16 +131,19 @@ describe('outdated copies of the member list', () => {
     expect(findings[0]?.message).toMatch(/learner/);
   });
 
-  test('new 3.5.37 members inherit the copy, and 3.6 misses a name in it; a restart before the upgrade helps', () => {
-    const {findings} = lifeOf('replace-then-upgrade', 1);
-    expect(findings).toMatchObject([
-      {
-        check: 'cluster-life',
-        because: 'attributes-missing',
-        message: expect.stringMatching(/not enough started members; m7 \(3\.6\.18\) lists m4 without a name/),
-      },
-    ]);
-    expect(lifeOf('replace-restart-upgrade', 1).findings).toEqual([]);
-    expect(lifeOf('replace-then-upgrade', 1, '3.5.30,3.5.33,3.6.14').findings).toEqual([]);
-  });
+  test.runIf(isFullSweep)(
+    'new 3.5.37 members inherit the copy, and 3.6 misses a name in it; a restart before the upgrade helps',
+    () => {
+      const {findings} = lifeOf('replace-then-upgrade', 1);
+      expect(findings).toMatchObject([
+        {
+          check: 'cluster-life',
+          because: 'attributes-missing',
+          message: expect.stringMatching(/not enough started members; m7 \(3\.6\.18\) lists m4 without a name/),
+        },
+      ]);
+      expect(lifeOf('replace-restart-upgrade', 1).findings).toEqual([]);
+      expect(lifeOf('replace-then-upgrade', 1, '3.5.30,3.5.33,3.6.14').findings).toEqual([]);
+    },
+  );
 });

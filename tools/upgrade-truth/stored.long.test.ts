@@ -1,8 +1,10 @@
 // tools/upgrade-truth/stored.long.test.ts: directories of real members with what real servers did on them. The answer must agree.
+
 import {mkdtempSync, readdirSync, readFileSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {basename, join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
+import {sampled} from '../../base/testing/sample.ts';
 import {ask} from './ask.ts';
 import {judge} from './judge.ts';
 import {run} from './machines.ts';
@@ -10,7 +12,7 @@ import {FOLDER, rewrite, STORED, type Stored} from './stored.ts';
 
 const names = readdirSync(STORED).flatMap((file) => (file.endsWith('.json') ? [basename(file, '.json')] : []));
 
-test.each(names)('%s', async (name) => {
+test.each(sampled(names, 1))('%s', async (name) => {
   const folder = mkdtempSync(join(tmpdir(), 'etcdsim-stored-'));
   onTestFinished(() => rmSync(folder, {recursive: true}));
   const {question, truth, step = ''}: Stored = JSON.parse(readFileSync(join(STORED, `${name}.json`), 'utf8'));

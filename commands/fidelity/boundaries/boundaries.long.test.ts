@@ -1,8 +1,10 @@
 // Each change of the ledger is visible where it begins and ends, and the simulation answers like the real servers that were recorded.
+
 import {readFileSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 import {describe, expect, test} from 'vitest';
 import {must} from '../../../base/assert.ts';
+import {sampled} from '../../../base/testing/sample.ts';
 import {loadCases} from '../../../library/file/load-case.ts';
 import {releasesIn} from '../../../library/file/release-range.ts';
 import type {Change} from '../../../server-core/release/ledger/change.ts';
@@ -24,16 +26,19 @@ const ROWS = (Object.keys(LEDGER) as Part[]).flatMap((part) => {
 
 const probed = ROWS.flatMap(({name, change, probe}) => ('show' in probe ? [{name, change, probe}] : []));
 
-test.each(probed)('$name is visible at its newest boundary, and as recorded', async ({name, change, probe}) => {
-  const boundary = boundariesOf(change).at(-1) ?? [];
-  const recorded = RECORDED[name] ?? {};
-  const releases = new Set([...boundary, ...Object.keys(recorded)]);
-  const answers = new Map<string, string>();
-  for (const release of releases) answers.set(release, await answerOf(probe, release));
-  expect(new Set(boundary.map((release) => answers.get(release))).size, [...answers].join('\n')).toBe(2);
-  for (const [release, answer] of Object.entries(recorded))
-    expect([release, answers.get(release)]).toEqual([release, answer]);
-});
+test.each(sampled(probed, 40))(
+  '$name is visible at its newest boundary, and as recorded',
+  async ({name, change, probe}) => {
+    const boundary = boundariesOf(change).at(-1) ?? [];
+    const recorded = RECORDED[name] ?? {};
+    const releases = new Set([...boundary, ...Object.keys(recorded)]);
+    const answers = new Map<string, string>();
+    for (const release of releases) answers.set(release, await answerOf(probe, release));
+    expect(new Set(boundary.map((release) => answers.get(release))).size, [...answers].join('\n')).toBe(2);
+    for (const [release, answer] of Object.entries(recorded))
+      expect([release, answers.get(release)]).toEqual([release, answer]);
+  },
+);
 
 test('real servers have shown at least 80 changes on both sides of a boundary', () => {
   const isShown = ({name, change}: (typeof probed)[number]): boolean => {
@@ -49,7 +54,7 @@ test('real servers have shown at least 80 changes on both sides of a boundary', 
 describe('cases', () => {
   const shown = ROWS.flatMap(({name, change, probe}) => ('case' in probe ? [{name, change, file: probe.case}] : []));
   // `known-bugs verify` and the tests of the cases run them on both sides.
-  test.each(shown)('$name begins and ends where $file fails and passes', async ({change, file}) => {
+  test.each(sampled(shown, 10))('$name begins and ends where $file fails and passes', async ({change, file}) => {
     const path = fileURLToPath(new URL(`../../../scenarios/cases/${file}.case.ts`, import.meta.url));
     const {options} = must((await loadCases(path))[0], 'a file has a case', {file});
     const broken = new Set(releasesIn(options.brokenIn ?? '', 'brokenIn'));
