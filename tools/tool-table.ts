@@ -22,6 +22,7 @@ export const TOOLS: Readonly<Record<string, Readonly<Record<string, Tool>>>> = {
     exchange: tool('exchange/main.ts', "starts real members on the model's data, and the model on theirs"),
     'etcdctl-transcripts': tool('etcdctl-transcripts/main.ts', 'compares what etcdctl prints for both'),
     'upgrade-truth': tool('upgrade-truth/main.ts', 'follows the answers of upgrade and recover on real clusters'),
+    changelog: tool('changelog.ts', "lists the entries of etcd's changelogs that the ledger has not examined"),
     oracle: tool('oracle.ts', "runs the data-driven tests of etcd's raft library on the model"),
   },
   'Test the whole product': {

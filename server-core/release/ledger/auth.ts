@@ -349,4 +349,20 @@ export const AUTH_CHANGES = {
     since: '3.4-',
     notSimulated: 'only the type in generated clients changed; the bytes of the request are the same',
   },
+  readsBeyondEmptyRangeEnd: {
+    what: 'A user who may use one key could reach all keys after it, with a range_end that is present but empty.',
+    see: 'Range of a permitted key, with a range_end of no bytes on the wire',
+    where: 'etcdserver/txn: mkGteRange',
+    ids: '#23013 #23024 #22867 #23026',
+    bugIn: '3.5.0-3.5.36, 3.6.0-3.6.17, 3.7.0-3.7.4',
+    notSimulated: 'the model does not tell an empty field from an absent one',
+  },
+  gatewayLendsCertificate: {
+    what: "A request to the JSON gateway without an Accept header runs as the user that the member's own certificate names.",
+    see: 'with --client-cert-auth, a request without that header and without credentials',
+    where: 'embed/serve.go: registerGateway; auth/store.go: AuthInfoFromTLS',
+    ids: '#23137 #23150 #23151 #23152',
+    bugIn: '3.5.0-3.5.37, 3.6.0-3.6.18, 3.7.0-3.7.5',
+    notSimulated: 'the model has no TLS',
+  },
 } as const satisfies Changes;

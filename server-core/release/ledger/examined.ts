@@ -20,6 +20,6 @@ export const PARTLY_EXAMINED: readonly PartlyExamined[] = [
   {releases: '3.2-3.3', only: 'the changelogs, and selected commits'},
   {
     releases: spelledOut('3.5.34+, 3.6.15+, 3.7.2-'),
-    only: 'the first commits after 3.5.33, 3.6.14 and 3.7.1, and the behaviour of 3.5.37, 3.6.18 and 3.7.5, which was compared with the model',
+    only: 'the changelogs up to 3.5.37, 3.6.18 and 3.7.5, and the behaviour of these three, which was compared with the model',
   },
 ];

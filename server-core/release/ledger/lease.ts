@@ -254,4 +254,12 @@ export const LEASE_CHANGES = {
     since: '3.7-',
     notSimulated: 'off by default; the flag is rejected with the name of the feature',
   },
+  renewsWithoutWaitAfterStepDown: {
+    what: 'A member that raft no longer takes for the leader forwards a renewal at once. Before, it first waited for a read index.',
+    see: 'LeaseKeepAlive on a leader that has just lost its leadership',
+    where: 'etcdserver/server.go: ensureLeadership',
+    ids: '#23099 #23100 #23101',
+    since: '3.5.37+, 3.6.18+, 3.7.5-',
+    notSimulated: 'only the delay of the renewal differs',
+  },
 } as const satisfies Changes;

@@ -241,4 +241,14 @@ export const RAFT_CHANGES = {
     since: '3.3-',
     notSimulated: 'the simulated network connects within both limits, or not at all',
   },
+  removedLeaderReadsAlone: {
+    what: 'A leader that had removed itself, and left one voter, confirmed reads without asking it, so they could be stale.',
+    see: 'remove the leader of two members, write to the other one, and read from the removed one',
+    where: 'raft/raft.go: stepLeader, MsgReadIndex',
+    ids: '#22652',
+    bugIn: '3.5.0-3.5.35, 3.6-',
+    notSimulated:
+      'the model has the behaviour from before the fix in all releases; only the changelog of 3.5 has that fix',
+    notice: 'none',
+  },
 } as const satisfies Changes;

@@ -291,4 +291,12 @@ export const START_CHANGES = {
     bugIn: '3.2.0-3.2.4',
     notSimulated: 'TLS is not simulated',
   },
+  refusesForcedStartBeyondLog: {
+    what: '--force-new-cluster exits if the database is ahead of the WAL. Before, it wrote a commit index with which the member never started again.',
+    see: '--force-new-cluster with a database that is newer than the last entry of the WAL',
+    where: 'etcdserver/bootstrap.go: bootstrapStorage; etcdserver/raft.go: restartAsStandaloneNode',
+    ids: '#22655 #22646 #22685 #22686 #22688',
+    since: '3.5.36+, 3.6.17+, 3.7.4-',
+    notSimulated: 'the model has the behaviour from before the fix in all releases',
+  },
 } as const satisfies Changes;
