@@ -352,3 +352,10 @@ test('an exit that the next start has got past comes after the exit of that star
   const log = ['flag provided but not defined: -enable-v2', start, json('fatal', 'discovery failed', {error})];
   expect(await idsFor([saved(log.join('\n'))])).toEqual(['v2-data', 'unknown-flag']);
 });
+
+test('a forced start whose database is ahead of the WAL is not blamed on the disk (#22655)', async () => {
+  const line = json('fatal', 'discovery failed', {
+    error: 'adjusted commit index 81 exceeds the last WAL entry index 50',
+  });
+  expect(await idsFor([saved(`${line}\n`)])).toEqual(['forced-beyond-wal']);
+});

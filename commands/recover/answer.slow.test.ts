@@ -341,6 +341,23 @@ test('a learner is left as it is, unless it is the only survivor', async () => {
   ]);
 });
 
+test('a learner that has lost its directory needs a repair', async () => {
+  const saved = {};
+  await happen({...OPTIONS, members: 1}, async ({cluster}) => {
+    const [m1] = cluster.members;
+    const m2 = await cluster.addMember('m2', {learner: true});
+    await write({cluster, client: m1.client}, 'k', 3);
+    saved.m1 = filesOf(m1);
+    await m2.kill();
+    for (const path of m2.files.list()) m2.files.remove(path);
+    await m2.start().catch(() => undefined);
+    await cluster.sleep('2s');
+    saved.m2 = filesOf(m2);
+  });
+  const {isHealthy, advice} = await answerFor(saved);
+  expect([isHealthy, advice[0]]).toEqual([false, expect.stringContaining('The learner m2 has lost its data')]);
+});
+
 test('a backup with the same ids from another life of the cluster is not put under the log', async () => {
   await happen(OPTIONS, async (context) => {
     await write(context, 'other', 12);

@@ -13,6 +13,7 @@ import {
   binaryAdvice,
   deletionAdvice,
   deletionsOf,
+  learnerAdvice,
   missingAdvice,
   statesLeft,
   unreplayedAdvice,
@@ -80,8 +81,9 @@ function partsFor(outage: Outage, reference: Reference, chosen: Recovery, best: 
   const endsHistory = chosen.shown.revisions === 'raised' || cleaningIn(chosen.steps)?.freesSpace === true;
   const readable = deletions.filter(({isReadable}) => isReadable && !endsHistory);
   return {
-    isHealthy: isHealthy(outage, chosen),
+    isHealthy: isHealthy(outage, chosen) && learnerAdvice(outage).length === 0,
     advice: [
+      ...learnerAdvice(outage),
       ...(best !== chosen && isHealthy(outage, best) ? [NOT_NEEDED] : []),
       ...binaryAdvice(outage),
       ...statesLeft(outage).map(stateText),

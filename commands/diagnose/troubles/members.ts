@@ -85,6 +85,14 @@ export const MEMBER_TROUBLES = {
     // etcd-io/etcd#13848.
     reported: {decisive: ['removed all voters']},
   },
+  'forced-beyond-wal': {
+    title: 'A new cluster was forced from a member whose database is ahead of its write-ahead log',
+    check:
+      'It follows --force-new-cluster, or --cluster-reset of k3s. Before 3.5.36, 3.6.17 and 3.7.4, the member then panics at each start, because its commit index is out of range.',
+    remedy: copyFirst('The database has the newest data, so restore the cluster from it, with the steps of `recover`.'),
+    // etcd-io/etcd#22646, #22655.
+    reported: {decisive: ['exceeds the last wal entry index', 'adjusted commit index is ahead of the last wal entry']},
+  },
   'other-cluster': {
     title: 'A member has the data of another cluster',
     check:
