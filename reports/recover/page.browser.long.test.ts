@@ -28,10 +28,10 @@ inChromium((browser) => {
     expect(download.suggestedFilename()).toBe('steps.sh');
     expect(readFileSync(await download.path(), 'utf8')).toBe(`#!/bin/bash\n${MARKUP.toWellFormed()}\n`);
     await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+    expect(await find('.block button:visible').count()).toBe(0);
+    await find('.steps summary').click();
     await find('.block button').last().click();
-    await expect
-      .poll(() => page.evaluate('navigator.clipboard.readText()'))
-      .toBe('# check its configuration\nstep 1 &&\n  finish\n');
+    await expect.poll(() => page.evaluate('navigator.clipboard.readText()')).toBe('step 1 &&\n  finish\n');
     expect(browser.complaints).toEqual([]);
   });
 

@@ -66,6 +66,8 @@ export interface Cell {
   readonly text: string;
   readonly tone?: Tone;
   readonly note?: string | undefined;
+  /** The title of the section that it links to. */
+  readonly section?: string | undefined;
 }
 
 export type PageBlock =

@@ -21,8 +21,8 @@ export interface ClusterOnPage {
 
 const sentencesOf = (items: readonly GateItem[]): string => [...new Set(items.map(({text}) => `${text}.`))].join(' ');
 
-const cellsOf = ({row, route}: ClusterOnPage): Cell[] => [
-  {text: row.name},
+const cellsOf = ({row, route, document}: ClusterOnPage): Cell[] => [
+  {text: row.name, section: hasNothingToSay({row, route, document}) ? undefined : row.name},
   {text: route.join(' → ') || 'unknown'},
   {text: RESULTS[row.result].words, tone: RESULTS[row.result].tone},
   {text: namesIn(row), note: sentencesOf(counting(row)) || undefined},

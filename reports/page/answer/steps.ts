@@ -1,6 +1,7 @@
 // reports/page/answer/steps.ts: the numbered steps of a plan.
 import {type PlanLine, type PlanPart, type Script, typedLine} from '../../upgrade/upgrade-page.ts';
 import {copyButton, h} from '../dom.ts';
+import {withCode} from './blocks.ts';
 
 /** A string has paragraphs that say why there are none. */
 export const stepsOf = (steps: readonly PlanPart[] | string, script: Script | undefined): HTMLElement =>
@@ -10,8 +11,10 @@ export const stepsOf = (steps: readonly PlanPart[] | string, script: Script | un
 
 function offerOf({name, lines, preparation, hasNext}: Script): HTMLElement {
   const href = URL.createObjectURL(new Blob([`${lines.join('\n')}\n`], {type: 'application/x-sh'}));
-  const use = (words: string, effect: string): HTMLElement =>
-    h('li', {}, h('code', {}, `bash ${name}${words}`), effect);
+  const use = (words: string, effect: string): HTMLElement => {
+    const code = h('code', {}, `bash ${name}${words}`);
+    return h('li', {}, code, words === '' && copyButton(code, 'Copy the command'), effect);
+  };
   return h(
     'div',
     {class: 'script'},
@@ -30,20 +33,25 @@ function offerOf({name, lines, preparation, hasNext}: Script): HTMLElement {
   );
 }
 
-/** Lines for the shell that follow each other are one block, which can be selected and copied. */
+/** Lines for the shell that follow each other are one block, which can be copied. What is done by hand ends it. */
 function partOf({title, lines}: PlanPart, index: number): HTMLElement {
   const head = h('h3', {}, `${index}. ${title}`);
   // The script needs no set-up.
   const item =
-    index === 0 ? h('details', {}, h('summary', {}, head, ' (only without the script)')) : h('div', {}, head);
+    index === 0
+      ? h('details', {}, h('summary', {}, head, ' (open this first to paste the steps without the script)'))
+      : h('div', {}, head);
   for (const line of lines) {
-    if (line.kind === 'prose') item.append(h('p', {}, line.text));
+    if (line.kind === 'prose') item.append(h('p', {}, ...withCode(line.text)));
     else {
-      if (item.lastElementChild?.tagName !== 'PRE') item.append(h('pre', {class: 'mono'}));
+      const kind = line.kind === 'shell' ? 'commands' : 'manual';
+      if (item.lastElementChild?.matches(`pre.${kind}`) !== true) item.append(h('pre', {class: `mono ${kind}`}));
       item.lastElementChild?.append(h('span', {class: classOf(line)}, ...withBlanks(`${typedLine(line)}\n`)));
     }
   }
-  for (const code of item.querySelectorAll('pre')) addCopyButton(code);
+  for (const code of item.querySelectorAll<HTMLElement>('pre.commands')) addCopyButton(code);
+  // The other blocks call the functions of the set-up, so their buttons appear once it has been opened.
+  item.addEventListener('toggle', () => item.classList.add('was-opened'));
   return h('li', {}, item);
 }
 
