@@ -3,7 +3,7 @@
 import {mkdirSync, readdirSync, readFileSync, writeFileSync} from 'node:fs';
 import {dirname, join} from 'node:path';
 import {expect, test, vi} from 'vitest';
-import {sampled} from '../../base/testing/sample.ts';
+import {isFullSweep, sampled} from '../../base/testing/sample.ts';
 import {etcdsim, jsonIn, STORED_NAMES, unpackStored} from '../testing/stored.ts';
 
 vi.setConfig({testTimeout: 600_000});
@@ -81,7 +81,7 @@ test('accept prints the cause of the minimal reproduction next to a run, and the
   expect(stdout.match(/^\S+/gm)).toEqual(['14370', '19557']);
 });
 
-test('a failure that no seed has is unknown, also in the record of that result', async () => {
+test.runIf(isFullSweep)('a failure that no seed has is unknown, also in the record of that result', async () => {
   const at = unpackStored();
   const stored = jsonIn(at('format-2/small.json'));
   stored.plan.cluster.release = '3.5.16';

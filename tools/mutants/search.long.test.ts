@@ -34,7 +34,7 @@ test.runIf(isFullSweep)(
   },
 );
 
-test('a failure that a known bug causes is not counted as found', {timeout: 900_000}, async () => {
+test.runIf(isFullSweep)('a failure that a known bug causes is not counted as found', {timeout: 900_000}, async () => {
   const seed = 17;
   expect(runScenario('mixed-forever', {seed}).verdict).toBe('violation');
   const text = 'export class Cluster {\n';
