@@ -2,14 +2,16 @@
 // Guarantee: no option overrules the release that a cluster's files name.
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
-import {changedSettings, moveOf} from '../../commands/upgrade/change.ts';
+import {type Change, judgementOf, moveOf} from '../../commands/upgrade/change.ts';
+import type {Differences} from '../../deployment/config/change/differences.ts';
+import type {Predecessor} from '../../deployment/config/change/pairs.ts';
 import type {ConfiguredCluster} from '../../deployment/config/clusters.ts';
 import {type MemberConfig, placeOf} from '../../deployment/config/member-config.ts';
 import {requireMember} from '../../deployment/config/on-route.ts';
-import type {Predecessor} from '../../deployment/config/pairs.ts';
 import {distinctReleases} from '../../deployment/examination/member-releases.ts';
 import {listed} from '../../reports/format.ts';
 import {shellWord} from '../../reports/reproduce.ts';
+import {compareReleases, numbersOf, parseRelease, releaseOf} from '../../server-core/release/release.ts';
 import {normalizeRelease} from '../../server-core/release/released.ts';
 import type {UpgradeGiven} from './upgrade-answer.ts';
 import type {Facts} from './upgrade-facts.ts';
@@ -19,9 +21,14 @@ import {anyReleaseNamed, releaseOfKubeadm} from './upgrade-releases.ts';
 export interface FleetInputs {
   readonly given: UpgradeGiven;
   readonly configs: readonly MemberConfig[];
-  readonly before: readonly MemberConfig[] | undefined;
+  readonly change: Change | undefined;
   /** Sentences for its answer. */
   readonly notes: readonly string[];
+}
+
+export interface Past {
+  readonly predecessor: Predecessor | undefined;
+  readonly differences: Differences;
 }
 
 /** The message is the reason, as a sentence without a period. */
@@ -151,27 +158,35 @@ function requireMembers(configs: readonly MemberConfig[]): void {
   }
 }
 
-/** `predecessor`: undefined without --before. Throws NotExamined. */
+/** With --before, --to is only a minimum: nobody has asked a cluster that is ahead of it to go back. */
+function targetOf({to, before}: UpgradeGiven, releases: readonly string[]): string {
+  const [oldest = '', newest = ''] = [releases[0], releases.at(-1)];
+  if (to === undefined) return newest;
+  const minimum = parseRelease(numbersOf(normalizeRelease(to)).replace(/^\d+\.\d+$/, '$&.999'));
+  return before !== undefined && minimum !== undefined && compareReleases(releaseOf(oldest), minimum) > 0 ? newest : to;
+}
+
+/** `past`: undefined without --before. Throws NotExamined. */
 export function fleetInputsOf(
   {name, configs: files, unexamined}: ConfiguredCluster,
-  predecessor: Predecessor | undefined,
+  past: Past | undefined,
   general: UpgradeGiven,
   own: Facts,
 ): FleetInputs {
   if (unexamined !== undefined) throw new NotExamined(unexamined.reason);
   const inputs = new Inputs(name, general, own);
-  const oldFiles = filesBefore(predecessor);
+  const oldFiles = filesBefore(past?.predecessor);
+  const ofFiles = oldFiles && past?.differences.of(oldFiles, files);
   const before = oldFiles && inputs.running(oldFiles);
   const configs = before && oldFiles ? inputs.changed(files, before, oldFiles) : inputs.running(files);
   requireMembers([...(before ?? []), ...configs]);
-  const settings = before === undefined ? [] : changedSettings({before, after: configs});
-  const move = before && moveOf({before, after: configs});
+  const change = before && ofFiles && {before, after: configs, ofFiles};
+  const flags = change === undefined ? [] : judgementOf(change).changed.map((flag) => `--${flag}`);
   const notes = [
     ...inputs.notes,
-    ...(settings.length === 0 ? [] : [`The change adds, removes or alters ${listed(settings)}.`]),
-    ...(settings.length === 0 || move !== undefined ? [] : ['The restart for that change was not simulated.']),
+    ...(flags.length === 0 ? [] : [`The change adds, removes or alters ${listed(flags)}.`]),
   ];
-  const [oldest = ''] = distinctReleases(configs);
-  const {from = oldest, to = general.to ?? distinctReleases(configs).at(-1) ?? ''} = move ?? {};
-  return {given: {...general, ...own, from, to}, configs, before, notes: notes.map(printable)};
+  const releases = distinctReleases(configs);
+  const {from = releases[0] ?? '', to = targetOf(general, releases)} = (change && moveOf(change)) ?? {};
+  return {given: {...general, ...own, from, to}, configs, change, notes: notes.map(printable)};
 }

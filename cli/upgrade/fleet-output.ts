@@ -47,8 +47,8 @@ const STEP_OF_CHANGE =
   'There is no script, because a script makes its own changes to the files from before.';
 
 /** Writes the script, if the answer has one. */
-function stepsOf({before, configs}: Asked, answer: UpgradeAnswer, page: string | undefined): Steps {
-  if (before !== undefined && moveOf({before, after: configs}) !== undefined) return {firstStep: STEP_OF_CHANGE};
+function stepsOf({change}: Asked, answer: UpgradeAnswer, page: string | undefined): Steps {
+  if (change !== undefined && moveOf(change) !== undefined) return {firstStep: STEP_OF_CHANGE};
   if (answer.isUpToDate === true) return {};
   const runbook = runbookIn(answer);
   if (typeof runbook === 'string') return {firstStep: runbook.replaceAll('\n', ' ')};

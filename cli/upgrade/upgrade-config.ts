@@ -4,6 +4,7 @@ import {InputError} from '../../base/input-error.ts';
 import {withOwnKeys} from '../../cluster/setup/token-key.ts';
 import {readImageFacts} from '../../deployment/binaries/image-facts.ts';
 import {type ConfiguredCluster, clustersOf} from '../../deployment/config/clusters.ts';
+import type {SurveyedDocument} from '../../deployment/config/documents.ts';
 import type {ConfigChoices, ConfigFile, MemberConfig} from '../../deployment/config/member-config.ts';
 import type {ConfigFlags} from '../../deployment/config/on-route.ts';
 import {flagsOfConfigs} from '../../deployment/config/on-route.ts';
@@ -46,30 +47,36 @@ const filesInFlags = ({flags = ''}: ConfigGiven): ConfigFile[] =>
 export const configsGiven = (given: ConfigGiven): MemberConfig[] =>
   readConfigs(given.config ?? [], filesInFlags(given), choicesOf(given, []));
 
-/** All clusters of --config, also those that cannot be examined. Throws InputError. */
-export function clustersGiven(given: ConfigGiven, builds: Builds = []): ConfiguredCluster[] {
+export interface Deployed {
+  /** Also those that cannot be examined. */
+  readonly clusters: readonly ConfiguredCluster[];
+  readonly documents: readonly SurveyedDocument[];
+}
+
+/** That of --config. Throws InputError. */
+export function deployedAfter(given: ConfigGiven, builds: Builds = []): Deployed {
   const files = filesAt(given.config ?? [], filesInFlags(given));
-  const {configs, unexamined, refusals} = surveyOf(files, true, choicesOf(given, builds));
+  const {documents, configs, unexamined, refusals} = surveyOf(files, true, choicesOf(given, builds));
   const [first, second] = unexamined;
   // A mistake in the only cluster hides no other result.
   if (configs.length === 0 && second === undefined && first?.isRejected === true) throw new InputError(first.reason);
   const refusal = refusals.find(({hasUnexamined}) => !hasUnexamined);
   if (refusal !== undefined) throw new InputError(refusal.message);
-  return clustersOf(configs, unexamined);
+  return {clusters: clustersOf(configs, unexamined), documents};
 }
 
-/** Those of --before. A change can add the first cluster, so these files need not have one. Throws InputError. */
-export function clustersBefore(given: ConfigGiven, builds: Builds): ConfiguredCluster[] {
+/** That of --before. A change can add the first cluster, so these files need not have one. Throws InputError. */
+export function deployedBefore(given: ConfigGiven, builds: Builds): Deployed {
   try {
     const files = filesAt(given.before ?? []);
     // A command that has failed leaves such a file, and every cluster would then count as new.
     const blank = files.find(({text}) => text.trim() === '');
     if (blank !== undefined)
       throw new InputError(`${blank.path}: is empty; if there was no cluster before, give a file with the line ---`);
-    const {configs, unexamined, refusals} = surveyOf(files, true, choicesOf(given, builds));
+    const {documents, configs, unexamined, refusals} = surveyOf(files, true, choicesOf(given, builds));
     const refusal = refusals.find(({isUnknownForm}) => isUnknownForm);
     if (refusal !== undefined) throw new InputError(refusal.message);
-    return clustersOf(configs, unexamined);
+    return {clusters: clustersOf(configs, unexamined), documents};
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     throw new InputError(`--before ${error.message.replace(/^--config /, '')}`);

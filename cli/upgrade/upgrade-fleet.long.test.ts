@@ -5,7 +5,7 @@ import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
-import {sampled} from '../../base/testing/sample.ts';
+import {isFullSweep, sampled} from '../../base/testing/sample.ts';
 import {NEWEST_36} from '../../server-core/release/testing/newest.ts';
 import {fleetOf} from '../testing/fleet.ts';
 
@@ -126,11 +126,12 @@ test('--before judges the way from the old release and flags to the new ones', (
     expect.stringContaining(`v2/store 3.5.33 -> ${NEWEST_36} failed v2-api-in-3.6`),
     `skips/store 3.4.23 -> ${NEWEST_36} failed needs a repair`,
     `down/store 3.7.5 -> ${NEWEST_36} failed downgrade-to-3.6`,
-    `unsimulated/store 3.6.11 -> ${NEWEST_36} undecided`,
+    `unsimulated/store 3.6.11 -> ${NEWEST_36} undecided flag-max-concurrent-streams`,
     `moved/store ${NEWEST_36} failed data-dir-changes`,
-    `unknown/store ${NEWEST_36} -> 3.7.99 undecided`,
+    `unknown/store ${NEWEST_36} -> 3.7.99 undecided unknown-release-3.7.99`,
     `same/store 3.6.11 -> ${NEWEST_36} no problem found`,
     'digest/store unknown undecided not-examined',
+    'gone/store unknown undecided cluster-removed',
   ]);
   expect(result.stdout).toContain('The change removes gone/store.');
 }, 300_000);
@@ -150,9 +151,34 @@ test('--before fails a change that keeps the release and breaks the cluster', ()
     `timing/store ${NEWEST_36} failed needs a repair`,
     `forced/store ${NEWEST_36} failed forces-new-cluster`,
     `shrunk/store ${NEWEST_36} failed replicas-change`,
-    `unmounted/store ${NEWEST_36} failed data-on-no-volume`,
+    expect.stringContaining(`unmounted/store ${NEWEST_36} failed data-on-no-volume, change-`),
   ]);
 });
+
+test('--before tries a change of flags, and what it cannot judge passes only by its name', () => {
+  const old = {tried: NEWEST_36, user: NEWEST_36, patch: '3.7.5', ahead: '3.7.5', gate: '3.8.0'};
+  writeFileSync(join(cwd, 'base.yaml'), fleetOf(old));
+  const changed =
+    fleetOf({
+      tried: one(NEWEST_36, '--pre-vote=false'),
+      patch: '3.7.99',
+      ahead: '3.7.5',
+      gate: one('3.8.0', '--feature-gates=New=true'),
+    }) + fleetOf({user: NEWEST_36}).replace('volumeMounts', 'securityContext: {runAsUser: 7}\n          $&');
+  const first = upgrade(changed, '--before', 'base.yaml', '--out', 'tried');
+  expect([first.status, ...rowsIn(first)]).toEqual([
+    3,
+    `tried/store ${NEWEST_36} no problem found`,
+    'patch/store 3.7.5 -> 3.7.99 undecided unknown-release-3.7.99',
+    'ahead/store 3.7.5 up to date',
+    'gate/store 3.8.0 undecided unknown-release-3.8.0',
+    expect.stringMatching(/^user.store \S+ undecided change-\w{6}$/),
+  ]);
+  expect(first.stdout).toContain('spec.template.spec.containers[etcd].securityContext');
+  expect(fileAt('tried/clusters/1-tried-store.txt')).toMatch(/--pre-vote was tried in [1-9]\d* runs/);
+  const names = rowsIn(first).flatMap((row) => (row.includes('undecided') ? ['--accept', row.split(' ').at(-1)] : []));
+  expect(upgrade(changed, '--before', 'base.yaml', ...names).status).toBe(0);
+}, 300_000);
 
 test('--before needs no target, and the base need not have a cluster', () => {
   writeFileSync(join(cwd, 'empty.yaml'), '---\n');
@@ -195,15 +221,19 @@ test('--from only fills gaps, and a fact can be given for one cluster', () => {
   expect(stderr).toContain('--was x/store:…: no cluster has this name');
 }, 300_000);
 
-test('--from does not contradict a tag that has only a minor release, or that belongs to an image of another name', () => {
-  const own = fleetOf({b: '3.6.11'}).replace('coreos/etcd', 'platform/kv');
-  const result = upgrade(fleetOf({a: '3.5'}) + own + fleetOf({c: '3.6'}), '--from', NEWEST_36);
-  expect(rowsIn(result)).toEqual([
-    'a/store unknown undecided not-examined',
-    `b/store 3.6.11 -> ${NEWEST_36} no problem found`,
-    `c/store ${NEWEST_36} up to date`,
-  ]);
-}, 300_000);
+test.runIf(isFullSweep)(
+  '--from does not contradict a tag that has only a minor release, or that belongs to an image of another name',
+  () => {
+    const own = fleetOf({b: '3.6.11'}).replace('coreos/etcd', 'platform/kv');
+    const result = upgrade(fleetOf({a: '3.5'}) + own + fleetOf({c: '3.6'}), '--from', NEWEST_36);
+    expect(rowsIn(result)).toEqual([
+      'a/store unknown undecided not-examined',
+      `b/store 3.6.11 -> ${NEWEST_36} no problem found`,
+      `c/store ${NEWEST_36} up to date`,
+    ]);
+  },
+  300_000,
+);
 
 test('each member is judged with its own settings, in any order of the files', () => {
   const answerFor = (...settings) => {

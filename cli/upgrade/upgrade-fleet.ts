@@ -5,22 +5,29 @@ import {requireFolder} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import {AnswerCache, folderOfAnswers} from '../../commands/upgrade/fleet/answer-cache.ts';
+import {NOT_EXAMINED} from '../../commands/upgrade/gate.ts';
 import {pagePath} from '../../commands/upgrade/page/write-page.ts';
+import {Differences} from '../../deployment/config/change/differences.ts';
+import {pairsOf} from '../../deployment/config/change/pairs.ts';
 import type {ConfiguredCluster} from '../../deployment/config/clusters.ts';
-import {type Predecessor, pairsOf} from '../../deployment/config/pairs.ts';
 import {listed} from '../../reports/format.ts';
 import {tellExitCode} from '../exit-code.ts';
 import {DEFAULT_OUT} from '../output/default-out.ts';
-import {fleetInputsOf, NotExamined} from './fleet-inputs.ts';
+import {fleetInputsOf, NotExamined, type Past} from './fleet-inputs.ts';
 import {type Judged, reportFleet} from './fleet-output.ts';
 import {type Asked, answerTo, ask, type UpgradeGiven} from './upgrade-answer.ts';
 import type {Builds} from './upgrade-binaries.ts';
-import {clustersBefore} from './upgrade-config.ts';
+import {type Deployed, deployedBefore} from './upgrade-config.ts';
 import type {Facts, GivenFacts} from './upgrade-facts.ts';
 import {conclusionOf, Gatekeeper} from './upgrade-gate.ts';
 import {ofKubernetes} from './upgrade-releases.ts';
 
 const NAMES_SHOWN = 3;
+
+const REMOVAL = {
+  name: 'cluster-removed',
+  text: 'the change removes this cluster. One that it adds under another name begins without data',
+};
 
 /** The first of the given options that describes one cluster. */
 export function optionOfOneCluster(given: UpgradeGiven): string | undefined {
@@ -60,13 +67,13 @@ interface Fleet {
 /** A string says why the cluster cannot be examined. Throws InputError. */
 async function askFor(
   cluster: ConfiguredCluster,
-  predecessor: Predecessor | undefined,
+  past: Past | undefined,
   own: Facts,
   {given: general, builds, notes: common}: Fleet,
 ): Promise<Asked | string> {
   try {
-    const {given, configs, before, notes} = fleetInputsOf(cluster, predecessor, general, own);
-    const {circumstances, ...asked} = await ask(given, {configs, before, builds, isInFleet: true});
+    const {given, configs, change, notes} = fleetInputsOf(cluster, past, general, own);
+    const {circumstances, ...asked} = await ask(given, {configs, change, builds, isInFleet: true});
     return {...asked, circumstances: {...circumstances, notes: [...common, ...notes, ...(circumstances.notes ?? [])]}};
   } catch (error) {
     if (error instanceof NotExamined) return printable(error.message);
@@ -86,23 +93,27 @@ function fleetOf(typed: UpgradeGiven, builds: Builds): Fleet {
 export async function fleetCommand(
   given: UpgradeGiven,
   facts: GivenFacts,
-  clusters: readonly ConfiguredCluster[],
+  {clusters, documents}: Deployed,
   builds: Builds,
 ): Promise<number> {
-  const pairs = given.before === undefined ? undefined : pairsOf(clusters, clustersBefore(given, builds));
+  const before = given.before === undefined ? undefined : deployedBefore(given, builds);
+  const pairs = before && pairsOf(clusters, before.clusters);
+  const differences = before && new Differences(before.documents, documents);
   const page = given.out === undefined ? undefined : pagePath(given.out);
   const out = page === undefined ? DEFAULT_OUT : dirname(page);
   if (page !== undefined) requireFolder(join(out, 'clusters'), '--out');
   const [fleet, keeper, cache] = [fleetOf(given, builds), new Gatekeeper(given), new AnswerCache(folderOfAnswers())];
   const questions = new Map<string, Asked | string>();
-  for (const cluster of clusters)
-    questions.set(cluster.name, await askFor(cluster, pairs?.predecessors.get(cluster), facts.of(cluster.name), fleet));
+  for (const cluster of clusters) {
+    const past = differences && {predecessor: pairs?.predecessors.get(cluster), differences};
+    questions.set(cluster.name, await askFor(cluster, past, facts.of(cluster.name), fleet));
+  }
   for (const asked of questions.values())
     if (typeof asked !== 'string') await keeper.newerPatchFor(asked.question.upgrade.route.at(-1)?.release ?? '');
   const judged: Judged[] = [];
   for (const [name, asked] of questions) {
     if (typeof asked === 'string') {
-      judged.push({name, answer: undefined, gate: keeper.judgeUnexamined(asked, name)});
+      judged.push({name, answer: undefined, gate: keeper.judgeGaps([{name: NOT_EXAMINED, text: asked}], name)});
       continue;
     }
     const answer = await answerTo(asked, out, cache.remember);
@@ -110,6 +121,9 @@ export async function fleetCommand(
     const hasNoTarget = gate.result === 'up-to-date' && fleet.given.to === undefined;
     judged.push({name, asked, answer, gate: hasNoTarget ? {...gate, result: 'same-release'} : gate});
   }
+  const removed = (pairs?.removed ?? []).map(({name}) => ({name, unjudged: [REMOVAL]}));
+  for (const {name, unjudged} of [...removed, ...(differences?.ofOtherDocuments() ?? [])])
+    judged.push({name, answer: undefined, gate: keeper.judgeGaps(unjudged, name)});
   const change = pairs && {
     added: clusters.filter((one) => pairs.predecessors.get(one) === 'new').map(({name}) => name),
     removed: pairs.removed.map(({name}) => name),

@@ -3,9 +3,10 @@ import {printable} from '../../base/printable.ts';
 import type {UpgradeAnswer} from '../../commands/upgrade/answer.ts';
 import type {AnswerDocument} from '../../commands/upgrade/document/document.ts';
 import type {FleetRow} from '../../commands/upgrade/fleet/fleet-report.ts';
-import {gateOf, gateOfUnexamined} from '../../commands/upgrade/gate.ts';
+import {gateOf, gateOfGaps} from '../../commands/upgrade/gate.ts';
 import type {Gate} from '../../commands/upgrade/gate-result.ts';
 import {newerPatchThan} from '../../deployment/binaries/newer-patch.ts';
+import type {Unjudged} from '../../deployment/config/member-config.ts';
 import {stagesFrom} from '../../deployment/steps/route.ts';
 import {type Conclusion, conclude, type Evidence} from '../../history/conclusion.ts';
 import {minorOf} from '../../server-core/release/release.ts';
@@ -46,9 +47,9 @@ export class Gatekeeper {
     return this.withAccepted(cluster, (accepted) => gateOf(answer, {accepted, failsOnNotices, newerPatch}));
   }
 
-  /** `reason`: why the cluster has no answer. */
-  judgeUnexamined(reason: string, cluster: string): Gate {
-    return this.withAccepted(cluster, (accepted) => gateOfUnexamined(reason, accepted));
+  /** For a row that has no answer. */
+  judgeGaps(gaps: readonly Unjudged[], row: string): Gate {
+    return this.withAccepted(row, (accepted) => gateOfGaps(gaps, accepted));
   }
 
   private withAccepted(cluster: string | undefined, gateWith: (accepted: readonly string[]) => Gate): Gate {

@@ -81,7 +81,7 @@ const withClusterOptions = (command: Command): Command =>
     )
     .option(
       '--before <file>',
-      'the files of --config before a change, such as a pull request: each cluster then goes from its old release and flags to its new ones, and --to is only for those that keep their release. You can repeat the option',
+      'the files of --config before a change, such as a pull request: each cluster then goes from its old release and flags to its new ones, a difference that etcdsim cannot judge makes it undecided, and --to is a minimum for those that keep their release. You can repeat the option',
       collect,
     )
     .option(

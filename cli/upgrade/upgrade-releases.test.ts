@@ -38,7 +38,10 @@ test.each([
   [{from: '3.5.16', kubernetes: '1.33'}, {to: '3.5.24'}, 'Kubernetes 1.33 was taken as 1.33.13'],
   [{kubernetes: 'v1.32.0', to: '3.6'}, {from: '3.5.16', to: NEWEST_36}, 'kubeadm 1.32.0 installs etcd 3.5.16.'],
   [{kubernetes: '1.29.6', to: '3.6'}, {from: '3.5.12'}, 'kubeadm 1.29.6 installs etcd 3.5.12.'],
-  [{kubernetes: '1.29.9', to: '3.6'}, {from: '3.5.12'}, 'Kubernetes 1.29.9 was taken as 1.29.6'],
+  [{kubernetes: '1.29.9', to: '3.6'}, {from: '3.5.15'}, 'kubeadm 1.29.9 installs etcd 3.5.15.'],
+  [{kubernetes: '1.33.5', to: '3.6'}, {from: '3.5.21'}, 'kubeadm 1.33.5 installs etcd 3.5.21.'],
+  [{kubernetes: '1.33.6', to: '3.6'}, {from: '3.5.24'}, 'kubeadm 1.33.6 installs etcd 3.5.24.'],
+  [{kubernetes: '1.33.99', to: '3.6'}, {from: '3.5.24'}, 'Kubernetes 1.33.99 was taken as 1.33.13'],
   [{kubernetes: '1.29.15', to: '3.6'}, {from: '3.5.16'}, 'kubeadm 1.29.15 installs etcd 3.5.16.'],
   [{kubernetes: '1.32,1.33,1.34'}, {from: '3.5.16', via: '3.5.24', to: '3.6.5'}, 'Kubernetes 1.32 was taken as 1.32.0'],
 ])('upgrade %j', (typed, expected, note) => {

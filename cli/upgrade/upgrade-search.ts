@@ -13,7 +13,7 @@ import type {SeedRange} from '../options/values.ts';
 import {showsProgress} from '../output/busy.ts';
 import {Progress} from '../output/progress.ts';
 
-interface Search {
+export interface Search {
   readonly data: UserData | undefined;
   readonly allowed: Allowed;
   readonly seeds: SeedRange;

@@ -1,7 +1,7 @@
 // commands/upgrade/answer.ts: "is this upgrade safe?": explores an upgrade and finds a workaround for each problem.
 
 import type {ChangedConfig, ConfigProblem} from '../../deployment/config/changed-config.ts';
-import type {MemberConfig, Unread} from '../../deployment/config/member-config.ts';
+import type {MemberConfig, Unjudged, Unread} from '../../deployment/config/member-config.ts';
 import type {RestartProblem} from '../../deployment/config/restart-problems.ts';
 import type {ClusterFacts} from '../../deployment/data/cluster-facts.ts';
 import type {ClusterState} from '../../deployment/examination/states/state.ts';
@@ -72,6 +72,10 @@ export interface UpgradeAnswer {
   readonly tls?: TlsExamination;
   /** What can give etcd a setting that no run had. */
   readonly unreadSettings?: readonly Unread[];
+  /** The differences of a change that are neither judged nor harmless. */
+  readonly unjudged?: readonly Unjudged[];
+  /** The runs for a change of these flags that keeps the release. */
+  readonly restart?: {readonly flags: readonly string[]; readonly runCount: number};
   /** What the user wanted to know about. */
   readonly allowed: Allowed;
   /** The most serious one first. */

@@ -1,23 +1,29 @@
 // commands/upgrade/change.ts: a change of a cluster's files, as in a pull request: its route, and what is wrong with it.
 // The old files say what the cluster runs, and the new ones what its members restart with. Nothing is done in between.
 import {InputError} from '../../base/input-error.ts';
-import {dataDirInside} from '../../deployment/config/data-place.ts';
+import type {ClusterDifferences} from '../../deployment/config/change/differences.ts';
+import {memberPairs} from '../../deployment/config/change/members.ts';
+import {type SettingDifferences, settingDifferences} from '../../deployment/config/change/settings.ts';
 import type {MemberConfig} from '../../deployment/config/member-config.ts';
 import {joinedFlags} from '../../deployment/config/on-route.ts';
 import {type RestartProblem, restartProblemsOf} from '../../deployment/config/restart-problems.ts';
-import {countingSettings, isOn, isOwnSetting, readingOf} from '../../deployment/config/rules.ts';
+import {isOwnSetting, readingOf} from '../../deployment/config/rules.ts';
 import {distinctReleases} from '../../deployment/examination/member-releases.ts';
 import type {UserFlags} from '../../deployment/steps/flags.ts';
 import {pathThrough} from '../../deployment/steps/route.ts';
 import {listed} from '../../reports/format.ts';
 import {hasFlagNamed} from '../../server-core/release/flags.ts';
 import {compareReleases, minorOf, releaseOf} from '../../server-core/release/release.ts';
+import {isNewerThanTables} from '../../server-core/release/released.ts';
 import {downgradeNeed} from './document/problems.ts';
+import {nameOfUnknown} from './unknown-releases.ts';
 
 /** The files of the members, each with its release. */
 export interface Change {
   readonly before: readonly MemberConfig[];
   readonly after: readonly MemberConfig[];
+  /** All but the settings. */
+  readonly ofFiles: ClusterDifferences;
 }
 
 export interface Move {
@@ -26,7 +32,7 @@ export interface Move {
 }
 
 /** A change that reaches only some members is judged as the whole move that it is a part of. Undefined: all have one release. */
-export function moveOf({before, after}: Change): Move | undefined {
+export function moveOf({before, after}: Pick<Change, 'before' | 'after'>): Move | undefined {
   const all = distinctReleases([...before, ...after]);
   const [oldest, newest] = [all[0], all.at(-1)];
   if (oldest === undefined || newest === undefined || oldest === newest) return undefined;
@@ -105,61 +111,54 @@ function problemsOfRoute({from, to}: Move): RestartProblem[] {
   return [{name: `downgrade-to-${minorOf(to)}`, condition: 'you only apply the change', what, advice}];
 }
 
-function problemsOfDataDirs({before, after}: Change): RestartProblem[] {
-  const dirsOf = (configs: readonly MemberConfig[]): string[] => [
-    ...new Set(configs.flatMap((config) => config.dataDir ?? dataDirInside(config, config.release ?? '') ?? [])),
-  ];
-  const [olds, news] = [dirsOf(before), dirsOf(after)];
-  const [left, added] = [olds.filter((dir) => !news.includes(dir)), news.filter((dir) => !olds.includes(dir))];
-  if (left.length === 0 || added.length === 0) return [];
-  const what = `the data directory changes from ${listed(left)} to ${listed(added)}`;
-  const advice = `Keep the data directory, or a member starts without its data: ${what}`;
-  return [{name: 'data-dir-changes', condition: 'the data does not move with the path', what, advice}];
-}
-
-const forcesNewCluster = ({settings}: MemberConfig): boolean =>
-  countingSettings(settings).some(({name, value}) => name === 'force-new-cluster' && isOn(value));
-
 /** Only Kubernetes' own objects start and stop members without telling the cluster. Operators do tell it. */
 const podCountOf = (configs: readonly MemberConfig[]): number =>
   configs.reduce((sum, {runner, replicas = 1}) => sum + (runner?.kind === 'stateful-set' ? replicas : 0), 0);
 
-function problemsOfMembers({before, after}: Change): RestartProblem[] {
-  const problems: RestartProblem[] = [];
-  if (after.some(forcesNewCluster) && !before.some(forcesNewCluster)) {
-    const what = 'with force-new-cluster, each member that starts becomes a cluster of its own';
-    const advice = `Remove force-new-cluster: ${what}`;
-    problems.push({name: 'forces-new-cluster', condition: 'this is no recovery of one member', what, advice});
-  }
+function problemsOfSize({before, after}: Change): RestartProblem[] {
   const [oldCount, newCount] = [podCountOf(before), podCountOf(after)];
-  if (oldCount !== newCount && oldCount > 0) {
-    const what = `the replicas change from ${oldCount} to ${newCount}, but the list of members does not`;
-    const advice = `Add or remove one member at a time with etcdctl: ${what}`;
-    problems.push({name: 'replicas-change', condition: 'nothing else adds or removes the members', what, advice});
-  }
-  return problems;
+  if (oldCount === newCount || oldCount === 0) return [];
+  const what = `the replicas change from ${oldCount} to ${newCount}, but the list of members does not`;
+  const advice = `Add or remove one member at a time with etcdctl: ${what}`;
+  return [{name: 'replicas-change', condition: 'nothing else adds or removes the members', what, advice}];
 }
 
-const settingsOf = (configs: readonly MemberConfig[]): Set<string> =>
-  new Set(configs.flatMap(({settings}) => settings.map(({written, value}) => `${written}=${value}`)));
+/** Members with the same difference are one. */
+const distinct = <T>(items: readonly T[], keyOf: (item: T) => unknown): T[] =>
+  [...Map.groupBy(items, keyOf).values()].flatMap((same) => same.slice(0, 1));
 
-/** The settings that the change adds, removes, or gives another value, as they are written. */
-export function changedSettings({before, after}: Change): string[] {
-  const [olds, news] = [settingsOf(before), settingsOf(after)];
-  const changed = [...olds, ...news].filter((one) => olds.has(one) !== news.has(one));
-  return [...new Set(changed.map((one) => one.replace(/=.*/s, '')))];
-}
-
-/** What needs no simulation. */
-export function problemsOfChange(change: Change): RestartProblem[] {
+/** What needs no simulation, and what the runs must try. */
+export function judgementOf(change: Change): SettingDifferences {
+  const {before, after, ofFiles} = change;
   const move = moveOf(change);
-  const restarts = move !== undefined || changedSettings(change).length > 0;
-  const olds = restartProblemsOf(change.before);
-  return [
+  const ofMembers = ofFiles.isSame
+    ? []
+    : memberPairs(before, after).pairs.map(([old, member]) => settingDifferences(old, member));
+  const changed = [...new Set(ofMembers.flatMap((one) => one.changed))];
+  const restarts = move !== undefined || changed.length > 0 || ofFiles.replacesPods;
+  const olds = restartProblemsOf(before);
+  const problems = [
     ...(move === undefined ? [] : problemsOfRoute(move)),
-    ...problemsOfDataDirs(change),
-    ...problemsOfMembers(change),
+    ...distinct(
+      ofMembers.flatMap((one) => one.problems),
+      ({name}) => name,
+    ),
+    ...problemsOfSize(change),
     ...(restarts ? olds : []),
-    ...restartProblemsOf(change.after).filter(({name}) => !olds.some((old) => old.name === name)),
+    ...restartProblemsOf(after).filter(({name}) => !olds.some((old) => old.name === name)),
   ];
+  // A route with an unknown release has that gap anyway.
+  const unknown = move === undefined && changed.length > 0 ? distinctReleases(after).filter(isNewerThanTables) : [];
+  const unjudged = [
+    ...distinct(
+      ofMembers.flatMap((one) => one.unjudged),
+      ({name}) => name,
+    ),
+    ...unknown.map((release) => ({
+      name: nameOfUnknown(release),
+      text: `this etcdsim does not know what ${release} does with ${listed(changed.map((name) => `--${name}`))}`,
+    })),
+    ...ofFiles.unjudged,
+  ];
+  return {problems, unjudged, changed, tried: [...new Set(ofMembers.flatMap((one) => one.tried))]};
 }

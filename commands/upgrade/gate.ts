@@ -1,14 +1,14 @@
 // commands/upgrade/gate.ts: whether an answer lets a job of CI pass. Each reason and each notice has a name that a team can accept.
 // Guarantee: a name accepts nothing else, and accepting a reason makes nothing green that was not tried.
 import {printable} from '../../base/printable.ts';
-import {placeOf} from '../../deployment/config/member-config.ts';
+import {placeOf, type Unjudged} from '../../deployment/config/member-config.ts';
 import {counted} from '../../reports/format.ts';
 import {minorOf} from '../../server-core/release/release.ts';
 import type {UpgradeAnswer} from './answer.ts';
 import {notesOfTargets, regressionsOf} from './document/notes.ts';
 import type {Gate, GateItem, GateResult} from './gate-result.ts';
 import {reasonsOf} from './reasons.ts';
-import {untriedIn} from './unknown-releases.ts';
+import {nameOfUnknown, untriedIn} from './unknown-releases.ts';
 
 export interface GateOptions {
   /** Names. */
@@ -17,6 +17,8 @@ export interface GateOptions {
   /** Of the target's minor, if the job has asked the server of releases, and that has one. */
   readonly newerPatch?: string | undefined;
 }
+
+export const NOT_EXAMINED = 'not-examined';
 
 type Named = Pick<GateItem, 'name' | 'text'>;
 
@@ -55,40 +57,56 @@ function notices(answer: UpgradeAnswer): Named[] {
   ];
 }
 
-/** What would make the verdict UNDECIDED, if no reason made it worse. */
+/** What makes the verdict UNDECIDED, and a team can vouch for. */
+function namedGaps(answer: UpgradeAnswer): Named[] {
+  const {unjudged = [], unsimulatedFlags = [], unreadSettings = [], isUpToDate} = answer;
+  // No route is left on which a hidden setting could do harm.
+  const unread = isUpToDate === true ? unreadSettings : [];
+  const ofRoute = [
+    ...untriedIn(answer).map(({release, simulatedAs}) => ({
+      name: nameOfUnknown(release),
+      text: `this etcdsim does not know ${release}, and has simulated ${simulatedAs} in its place`,
+    })),
+    ...unsimulatedFlags.map((flag) => ({name: flag.replace('--', 'flag-'), text: `etcdsim does not simulate ${flag}`})),
+  ];
+  return [
+    ...unread.map(({what, ...place}) => ({name: NOT_EXAMINED, text: `${placeOf(place)}: ${what}`})),
+    ...unjudged,
+    ...ofRoute.filter(({name}) => !unjudged.some((one) => one.name === name)),
+  ].map(({name, text}) => ({name, text: printable(text)}));
+}
+
+/** What would make the verdict UNDECIDED, if no reason made it worse, and has no name. */
 function hasGap(answer: UpgradeAnswer): boolean {
-  const {undecided, unsimulatedFlags = [], unreadSettings = [], configChanges = [], halfWay, runCount} = answer;
+  const {undecided, unreadSettings = [], configChanges = [], halfWay, runCount} = answer;
   if (answer.isUpToDate === true) return false;
-  const gaps = [undecided, unsimulatedFlags, unreadSettings, untriedIn(answer)].flat();
   const lacksImage = configChanges.some(({image}) => image.unpublished !== undefined);
-  return gaps.length > 0 || lacksImage || halfWay !== undefined || runCount === 0;
+  return undecided.length + unreadSettings.length > 0 || lacksImage || halfWay !== undefined || runCount === 0;
 }
 
 function resultOf(answer: UpgradeAnswer, items: readonly GateItem[]): GateResult {
-  const {safety, isUpToDate} = answer;
+  const {safety, isUpToDate, restart} = answer;
   if (items.some(({fails}) => fails)) return 'failed';
   const gaps = items.filter(({kind}) => kind === 'gap');
   if (gaps.some(({isAccepted}) => !isAccepted)) return 'undecided';
-  if (safety === 'undecided') return gaps.length > 0 ? 'accepted' : 'undecided';
-  if (safety === 'no-problem-found') return isUpToDate === true ? 'up-to-date' : 'passed';
+  if (safety === 'undecided') return gaps.length > 0 && !hasGap(answer) ? 'accepted' : 'undecided';
+  if (safety === 'no-problem-found') return isUpToDate === true && restart === undefined ? 'up-to-date' : 'passed';
   if (!items.some(({kind}) => kind === 'reason')) return 'failed';
   return hasGap(answer) ? 'undecided' : 'accepted';
 }
 
-const NOT_EXAMINED = 'not-examined';
-
-const gapOf = (text: string, accepted: readonly string[]): GateItem => ({
-  kind: 'gap',
-  name: NOT_EXAMINED,
-  text,
-  isAccepted: accepted.includes(NOT_EXAMINED),
-  fails: false,
-});
-
-/** For a cluster that has no answer. `reason`: a sentence without a period. */
-export function gateOfUnexamined(reason: string, accepted: readonly string[]): Gate {
-  const gap = gapOf(reason, accepted);
-  return {result: gap.isAccepted ? 'accepted' : 'undecided', items: [gap]};
+/** For a row that has no answer. */
+export function gateOfGaps(gaps: readonly Unjudged[], accepted: readonly string[]): Gate {
+  const items = gaps.map(
+    ({name, text}): GateItem => ({
+      kind: 'gap',
+      name,
+      text: printable(text),
+      isAccepted: accepted.includes(name),
+      fails: false,
+    }),
+  );
+  return {result: items.every(({isAccepted}) => isAccepted) ? 'accepted' : 'undecided', items};
 }
 
 export function gateOf(answer: UpgradeAnswer, {accepted, failsOnNotices, newerPatch}: GateOptions): Gate {
@@ -101,11 +119,9 @@ export function gateOf(answer: UpgradeAnswer, {accepted, failsOnNotices, newerPa
     name: `newer-patch-${newerPatch}`,
     text: `${newerPatch} is released, and this etcdsim does not know it`,
   };
-  // No route is left on which a hidden setting could do harm, so a team can vouch for it.
-  const unread = answer.isUpToDate === true ? (answer.unreadSettings ?? []) : [];
   const items = [
     ...itemsOf('reason', answer.safety.startsWith('not-safe') ? namedReasons(answer) : [], true),
-    ...unread.map(({what, ...place}) => gapOf(printable(`${placeOf(place)}: ${what}`), accepted)),
+    ...itemsOf('gap', namedGaps(answer), false),
     ...itemsOf('notice', notices(answer), failsOnNotices),
     ...itemsOf('notice', newerPatch === undefined ? [] : [newer], true),
   ];

@@ -2,8 +2,12 @@
 // Guarantee: unless binaries have run such a release, the answer is not green.
 
 import {type Stage, unknownIn} from '../../deployment/steps/route.ts';
+import {versionOf} from '../../server-core/release/release.ts';
 import {modelOf} from '../../server-core/release/released.ts';
 import type {UnknownRelease, UpgradeAnswer} from './answer.ts';
+
+/** For --accept. */
+export const nameOfUnknown = (release: string): string => `unknown-release-${versionOf(release)}`;
 
 export const untriedIn = ({unknownReleases = []}: UpgradeAnswer): UnknownRelease[] =>
   unknownReleases.filter(({isTried}) => !isTried);

@@ -1,6 +1,6 @@
 // commands/upgrade/with-configs.ts: what the members' configurations add to the answer.
 import type {ConfigProblem, SettingChange} from '../../deployment/config/changed-config.ts';
-import type {MemberConfig} from '../../deployment/config/member-config.ts';
+import type {MemberConfig, Unjudged} from '../../deployment/config/member-config.ts';
 import {changesOnRoute} from '../../deployment/config/on-route.ts';
 import {
   problemsOfDiffs,
@@ -83,6 +83,13 @@ export function withProblems(answer: UpgradeAnswer, problems: readonly RestartPr
   if (added.length === 0) return answer;
   const isFatal = answer.safety === 'not-safe' || added.some(({condition}) => condition === undefined);
   return {...answer, safety: isFatal ? 'not-safe' : 'not-safe-if', restartProblems: [...added, ...restartProblems]};
+}
+
+/** They make it UNDECIDED at best. */
+export function withUnjudged(answer: UpgradeAnswer, more: readonly Unjudged[]): UpgradeAnswer {
+  if (more.length === 0) return answer;
+  const safety = answer.safety === 'no-problem-found' ? 'undecided' : answer.safety;
+  return {...answer, safety, unjudged: [...(answer.unjudged ?? []), ...more]};
 }
 
 /** What the files do not show can hide a flag that the release rejects. Hooks and values matter only on a route. */

@@ -3,10 +3,10 @@ import {applyPatch} from 'diff';
 import {expect, test} from 'vitest';
 import {parseAllDocuments, stringify} from 'yaml';
 import {clusterSize} from '../data/cluster-size.ts';
+import {pairsOf} from './change/pairs.ts';
 import {clustersOf} from './clusters.ts';
 import {fileOf} from './form-of.ts';
 import {changesOnRoute} from './on-route.ts';
-import {pairsOf} from './pairs.ts';
 import {surveyOf} from './read-config.ts';
 
 function clustersIn(files) {

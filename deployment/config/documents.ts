@@ -18,6 +18,14 @@ export interface Document {
   readonly file: ConfigFile | undefined;
 }
 
+export interface SurveyedDocument {
+  readonly object: KubernetesObject;
+  /** The file that it is in, or that it came from if files were joined. */
+  readonly origin: string;
+  /** It has members, or looks like a cluster. */
+  readonly isCluster: boolean;
+}
+
 const NO_YAML: readonly ConfigForm[] = ['systemd-unit', 'environment', 'command-line'];
 
 const lineStartAt = (text: string, offset: number): number => text.lastIndexOf('\n', offset - 1) + 1;

@@ -16,6 +16,10 @@ import {treesOf} from './yaml-tree.ts';
 /** Of Helm, Jinja and ERB. Annotations have such marks too, but only within quotes or text. */
 const TEMPLATE = /^[^#'"\n]*(?:\{\{|\{%|<%)|^[^#\n]*[:=] *["']\{\{/m;
 
+/** The controllers of these objects fill in templates of their own. */
+const HAS_OWN_TEMPLATES =
+  /^kind: *["']?(?:ClusterClass|PrometheusRule|ApplicationSet|(?:Cluster)?ExternalSecret|(?:Cluster)?Policy)\b/m;
+
 /** As in `docker inspect --format`, which is a template for that command alone. */
 const FORMAT_OPTION = /\s(?:--format|-f)[= ]+(?:"[^"\n]*"|'[^'\n]*'|\{\{\.\S*)/g;
 
@@ -28,7 +32,9 @@ export function fileOf(path: string, text: string): ConfigFile {
   const first = /^[ \t]*([^\s#;].*)/m.exec(text)?.[1] ?? '';
   if (first.startsWith('```')) throw new InputError(`${path}: begins with \`\`\`; remove these marks of Markdown`);
   const isYaml = /^(---|%YAML|\{|["']?[\w.-]+\+?["']?\s*:(\s|$))/.test(first);
-  const mark = TEMPLATE.exec(text.replace(FORMAT_OPTION, (option) => ' '.repeat(option.length)));
+  const blank = (part: string): string => part.replace(/[^\n]/g, ' ');
+  const checked = text.split(/^(?=---\s)/m).map((part) => (HAS_OWN_TEMPLATES.test(part) ? blank(part) : part));
+  const mark = TEMPLATE.exec(checked.join('').replace(FORMAT_OPTION, blank));
   if (mark !== null && !(isYaml && isRendered(as('kubernetes'))))
     throw new InputError(
       `${path}: line ${lineAt(text, mark.index)}: is a template; give the file that is made of it, such as the output of \`helm template\``,

@@ -37,6 +37,10 @@ const OF_BITNAMI = /bitnami\w*\/etcd$/;
 
 export const repositoryOf = (image: string): string => image.replace(/(?::[^/:@]*|:\$\{[^}]*\})?(?:@.*)?$/, '');
 
+/** What stays the same if an image gets another tag, or comes from a mirror. */
+export const familyOf = (image: string): string =>
+  `${[OF_ETCD, OF_KUBERNETES, OF_BITNAMI].findIndex((pattern) => pattern.test(repositoryOf(image))) + 1 || repositoryOf(image)}`;
+
 const isOfBitnami = (image: string): boolean => OF_BITNAMI.test(repositoryOf(image));
 
 /**

@@ -82,6 +82,14 @@ export interface Unread extends Place {
   readonly key?: string;
 }
 
+/** A difference that a change makes, and that is neither judged nor harmless. */
+export interface Unjudged {
+  /** For --accept. */
+  readonly name: string;
+  /** A sentence without a period, and without a value of the user. */
+  readonly text: string;
+}
+
 /** Something that looks like a cluster, and from which no member was read. */
 export interface Unexamined extends Place {
   readonly origin: string | undefined;
@@ -125,6 +133,8 @@ export interface Environment {
   /** Is this path on a volume that outlasts the container? */
   readonly isKept?: (path: string) => boolean;
   readonly isMounted?: (path: string) => boolean;
+  /** Where this path is outside the container, for people. Undefined: it is on no volume. */
+  readonly storageOf?: (path: string) => string | undefined;
   /** Both only if they are not those of the image. The user can have a group after a colon; a unit's is root by default. */
   readonly workingDir?: string | undefined;
   readonly user?: string | undefined;
@@ -140,6 +150,8 @@ export interface Environment {
   readonly clusterName?: string | undefined;
   /** The version of Kubernetes, if kubeadm chooses the release from it. */
   readonly kubernetes?: string | undefined;
+  /** The same, also if a tag names the release. */
+  readonly kubeadm?: string | undefined;
 }
 
 /** What starts a member, where the form of its file does not say it all. */
@@ -185,6 +197,8 @@ export interface MemberConfig extends ConfigFile {
   /** Of all files, in the order in which they count: the last one wins. */
   readonly settings: readonly ConfigSetting[];
   readonly image: ConfigImage | undefined;
+  /** That of its own file, if a Kustomization gives it another. */
+  readonly replacedImage?: ConfigImage | undefined;
   readonly environment: Environment;
   readonly commands: readonly SideCommand[];
   /** The paths that its probes request over HTTP. */

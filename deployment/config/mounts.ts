@@ -7,6 +7,8 @@ export interface Mount {
   readonly inside: string;
   /** Undefined: it is a volume, and no path of the host. */
   readonly host?: string | undefined;
+  /** The name of a volume or a claim, and the folder of it that is mounted. */
+  readonly volume?: string | undefined;
   /** It outlasts the container. */
   readonly isKept: boolean;
   /** A file whose text is in the configuration itself, by its path below the mount. */
@@ -19,6 +21,7 @@ export function mountOf(text: string): Mount {
   return {
     inside: target ?? source,
     host: target !== undefined && /^[/.~$]/.test(source) ? source : undefined,
+    volume: target === undefined ? undefined : source,
     isKept: true,
   };
 }
@@ -47,8 +50,15 @@ export class Mounts {
     return mount?.host === undefined ? undefined : posix.join(mount.host, path.slice(mount.inside.length));
   }
 
-  get contents(): Pick<Contents, 'onHost' | 'isKept' | 'isMounted'> {
+  private storageOf(path: string): string | undefined {
+    const mount = this.at(path);
+    const onVolume = mount?.volume && `${posix.join(mount.volume, path.slice(mount.inside.length))} (a volume)`;
+    return this.onHost(path) ?? onVolume;
+  }
+
+  get contents(): Pick<Contents, 'onHost' | 'isKept' | 'isMounted' | 'storageOf'> {
     return {
+      storageOf: (path) => this.storageOf(path),
       onHost: (path) => this.onHost(path),
       isKept: (path) => this.at(path)?.isKept === true,
       isMounted: (path) => path.startsWith('/') && Boolean(this.at(path)?.inside),

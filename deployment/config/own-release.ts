@@ -9,7 +9,7 @@ import type {UserFlags} from '../steps/flags.ts';
 import {protectionOf} from './changed-config.ts';
 import {type ConfigSetting, type MemberConfig, placeOf} from './member-config.ts';
 import {isReferred} from './references.ts';
-import {problemsOfUrls, type RestartProblem} from './restart-problems.ts';
+import {problemsOfKubeadm, problemsOfUrls, type RestartProblem} from './restart-problems.ts';
 import {countingSettings, isOn, readingOf} from './rules.ts';
 
 function remedyOf({name, value, written}: ConfigSetting, release: string): string {
@@ -54,6 +54,7 @@ export function problemsOnOwnRelease(
   const all = configs.flatMap((config) => [
     ...problemsOfMember(config, releaseOf(config)),
     ...problemsOfUrls([config], [releaseOf(config)]),
+    ...problemsOfKubeadm(config, releaseOf(config)),
   ]);
   return [...Map.groupBy(all, ({what}) => what).values()].flatMap((same) => same.slice(0, 1));
 }

@@ -178,7 +178,12 @@ class Service {
     const volumes = tree.items(service.value, 'volumes').map((node) => {
       const word = this.interpolated(tree.word(node));
       const [type, source, inside] = ['type', 'source', 'target'].map((key) => tree.text(node, key));
-      const long = {inside: inside ?? '', host: type === 'bind' ? source : undefined, isKept: type !== 'tmpfs'};
+      const long = {
+        inside: inside ?? '',
+        host: type === 'bind' ? source : undefined,
+        volume: source,
+        isKept: type !== 'tmpfs',
+      };
       const mount = inside === undefined ? mountOf(word.text) : long;
       const volume = tree.at(tree.root, 'volumes', source ?? word.text.replace(/:.*/, ''));
       return {word, mount: tree.text(volume, 'driver_opts', 'type') === 'tmpfs' ? {...mount, isKept: false} : mount};

@@ -9,20 +9,23 @@ import {normalizeRelease} from '../../server-core/release/released.ts';
 import {flagsIn} from './command.ts';
 import {readConfigText} from './config-text.ts';
 import {dataDirOf, losesData} from './data-place.ts';
-import {documentsOf} from './documents.ts';
+import {documentsOf, type SurveyedDocument} from './documents.ts';
 import {fileOf} from './form-of.ts';
 import {imageOf} from './images.ts';
+import {kustomizationsOver, kustomizedImages} from './kustomize.ts';
 import {labelOf, lookAlikesIn} from './look-alikes.ts';
 import type {
   ConfigChoices,
   ConfigFile,
   ConfigForm,
+  ConfigImage,
   ConfigSetting,
   Contents,
   MemberConfig,
   TlsFiles,
   Unexamined,
 } from './member-config.ts';
+import {placeOf} from './member-config.ts';
 import type {GivenFiles, MemberReader} from './named-files.ts';
 import {NamedFiles} from './named-files.ts';
 import {composeReaders} from './read-compose.ts';
@@ -50,6 +53,7 @@ export const readConfigs = (
 ): MemberConfig[] => configsOf(filesAt(paths, more), true, choices);
 
 export interface Survey {
+  readonly documents: SurveyedDocument[];
   readonly configs: MemberConfig[];
   readonly unexamined: Unexamined[];
   /** For each file that gives no member, and that no member names, the message that says what to give instead. */
@@ -57,6 +61,7 @@ export interface Survey {
 }
 
 interface Refusal {
+  readonly path: string;
   readonly message: string;
   readonly hasUnexamined: boolean;
   /** The file is not empty, and no reader takes it. So it may have a cluster. */
@@ -93,15 +98,17 @@ const isEmpty = ({text}: ConfigFile): boolean => text.split('\n').every((line) =
 /** The members in the files, and all else that looks like etcd. Throws InputError. */
 export function surveyOf(files: readonly ConfigFile[], mayRead: boolean, choices: ConfigChoices): Survey {
   let free = files.toSorted((a, b) => rankOf(a) - rankOf(b));
-  const survey: Survey = {configs: [], unexamined: [], refusals: []};
+  const survey: Survey = {documents: [], configs: [], unexamined: [], refusals: []};
   const used = new Set<string>();
   for (let file = free.shift(); file !== undefined; file = free.shift()) {
     if (file.isNamed === true) continue;
-    const {configs, unexamined} = surveyOfFile(file, {free, mayRead}, choices);
+    const {documents, configs, unexamined} = surveyOfFile(file, {free, mayRead}, choices);
+    survey.documents.push(...documents);
     survey.configs.push(...configs);
     survey.unexamined.push(...unexamined);
     if (configs.length === 0 && !used.has(file.path))
       survey.refusals.push({
+        path: file.path,
         message: file.refusal ?? whyNoMember(file),
         hasUnexamined: unexamined.length > 0,
         isUnknownForm: file.refusal !== undefined && file.form !== 'kubernetes' && !isEmpty(file),
@@ -110,13 +117,48 @@ export function surveyOf(files: readonly ConfigFile[], mayRead: boolean, choices
     // A file from which a member takes a ConfigMap can have other clusters too.
     free = free.filter(({path, form}) => form === 'kubernetes' || !used.has(path));
   }
-  return survey;
+  return kustomized(survey);
+}
+
+function kustomized({documents, configs: read, unexamined, refusals}: Survey): Survey {
+  const configs = read.flatMap((config): MemberConfig[] => {
+    const [image, other] = kustomizedImages(config, documents);
+    if (image === undefined || (image === config.image && other === undefined)) return [config];
+    if (other === undefined) return [withImage(config, image)];
+    const {path, line} = config.image ?? image;
+    const name = labelOf(config.environment.namespace, config.environment.template?.name);
+    const reason = `${placeOf({path, line})}: several Kustomizations give it different images; give the output of \`kustomize build\` for each`;
+    unexamined.push({path, line, origin: config.origin, name, reason});
+    return [];
+  });
+  const used = read
+    .flatMap((config) => kustomizationsOver(config, documents).flat())
+    .map(({object}) => object.tree.file.path);
+  return {documents, configs, unexamined, refusals: refusals.filter(({path}) => !used.includes(path))};
+}
+
+/** Undefined: the tag names none. */
+function releaseIn(imageOrTag: string): string | undefined {
+  const tag = normalizeRelease(imageOrTag.replace(/:latest\b/, ''));
+  return parseRelease(tag) === undefined ? undefined : tag;
+}
+
+function withImage(config: MemberConfig, image: ConfigImage): MemberConfig {
+  const release = releaseIn(image.name);
+  return {
+    ...config,
+    image,
+    replacedImage: config.image,
+    release,
+    toJSON: () => ({...config.toJSON(), release, image: image.name}),
+  };
 }
 
 function surveyOfFile(file: ConfigFile, given: GivenFiles, choices: ConfigChoices): Omit<Survey, 'refusals'> {
-  const [configs, unexamined]: [MemberConfig[], Unexamined[]] = [[], []];
+  const [documents, configs, unexamined]: [SurveyedDocument[], MemberConfig[], Unexamined[]] = [[], [], []];
   for (const document of documentsOf(file)) {
     const {object, origin, file: own} = document;
+    const foundCount = configs.length + unexamined.length;
     try {
       const members = own === undefined ? [] : membersIn(own, given, choices);
       configs.push(...members);
@@ -129,8 +171,10 @@ function surveyOfFile(file: ConfigFile, given: GivenFiles, choices: ConfigChoice
       const name = labelOf(object.namespace, object.name);
       unexamined.push({path, line, origin, name, reason: error.message, isRejected: true});
     }
+    const isCluster = configs.length + unexamined.length > foundCount;
+    if (object !== undefined) documents.push({object, origin: origin ?? file.path, isCluster});
   }
-  return {configs, unexamined};
+  return {documents, configs, unexamined};
 }
 
 /** The same member in changed copies of its files. */
@@ -258,8 +302,7 @@ function memberOf(
       solution: `give it as in --flags=--${setting.name}=VALUE`,
       flag: setting.name,
     });
-  const tag = normalizeRelease((contents.release ?? image?.name ?? '').replace(/:latest\b/, ''));
-  const release = parseRelease(tag) === undefined ? undefined : tag;
+  const release = releaseIn(contents.release ?? image?.name ?? '');
   // What was not read can name the data directory.
   const isPlaceKnown = named.notRead.length === 0 || counting.some(({name}) => name === 'data-dir');
   const images = (release === undefined ? BEFORE_AND_AFTER_DISTROLESS : [release]).map((one) =>

@@ -20,9 +20,15 @@ const READERS: Readonly<Record<string, (object: KubernetesObject, around: Surrou
   ClusterConfiguration: readClusterConfiguration,
   KubeadmControlPlane: readControlPlane,
   EtcdCluster: readEtcdCluster,
+  Cluster: readTopology,
 };
 
-export const isOfInstaller = ({kind}: KubernetesObject): boolean => Object.hasOwn(READERS, kind);
+/** Many operators have a kind Cluster. Without a topology, that of Cluster API only names its control plane. */
+export const isOfInstaller = ({tree, node, kind}: KubernetesObject): boolean =>
+  kind === 'Cluster'
+    ? tree.text(node, 'apiVersion')?.startsWith('cluster.x-k8s.io/') === true &&
+      tree.at(node, 'spec', 'topology') !== undefined
+    : Object.hasOwn(READERS, kind);
 
 /** Undefined: no installer reads it. */
 export function installerReader(object: KubernetesObject): MemberReader | undefined {
@@ -76,7 +82,7 @@ function readKubeadm(
   const etcd = tree.at(configuration, 'etcd', 'local');
   const settings = [...variablesIn(entriesOf(tree, tree.at(etcd, 'extraEnvs'))), ...flagsOf(tree, etcd, around)];
   const release = tree.text(etcd, 'imageTag') || undefined;
-  return {settings, release, kubernetes: release === undefined ? kubernetes : undefined};
+  return {settings, release, kubernetes: release === undefined ? kubernetes : undefined, kubeadm: kubernetes};
 }
 
 function readClusterConfiguration({tree, node, kind}: KubernetesObject, around: Surroundings): Contents {
@@ -100,6 +106,37 @@ function readControlPlane(
   };
 }
 
+/** Cluster API: Topology. Its ClusterClass makes a control plane from a template, with patches that are programs. */
+function readTopology({tree, node, kind, name = kind, namespace}: KubernetesObject, around: Surroundings): Contents {
+  const topology = tree.at(node, 'spec', 'topology');
+  around.unread({
+    ...tree.word(topology as Node),
+    key: 'topology',
+    what: 'the ClusterClass of this topology can give etcd settings or another image',
+    solution: 'give the KubeadmControlPlane that is made of it',
+  });
+  return {
+    ...readKubeadm(tree, undefined, tree.text(topology, 'version'), around),
+    replicas: tree.text(topology, 'controlPlane', 'replicas'),
+    runner: {kind: 'other', what: 'a control plane of Cluster API'},
+    namespace,
+    template: {kind, name},
+  };
+}
+
+/** etcd-io's operator also takes a flag and its value with a space between them, and as two items. */
+function etcdOptionsOf(tree: Tree, spec: Node | undefined): Word[] {
+  const words: Word[] = [];
+  for (const item of tree.items(spec, 'etcdOptions')) {
+    const text = (tree.text(item) ?? '').trim().replace(/^(--?[\w.-]+)\s+/, '$1=');
+    const flag = !text.startsWith('--') && /^--?[\w.-]+$/.test(words.at(-1)?.text ?? '') ? words.pop() : undefined;
+    words.push(
+      flag === undefined ? {...tree.word(item), text, span: undefined} : {...flag, text: `${flag.text}=${text}`},
+    );
+  }
+  return words;
+}
+
 /**
  * Several operators have this kind. Their EtcdClusterSpec has `version`, and `size` or `replicas`. Settings are in
  * `etcdOptions` (etcd-io), `pod.etcdEnv` (CoreOS), and `options`, `extraArgs` or `podTemplate` (Ænix and Cozystack).
@@ -114,7 +151,6 @@ function readEtcdCluster({tree, node, kind, name = kind, namespace}: KubernetesO
     notRead(option, `options.${option.name}`);
     return [];
   });
-  const words = tree.items(spec, 'etcdOptions').map((item) => ({...tree.word(item), span: undefined}));
   const container = tree
     .pairsBelow(spec)
     .flatMap(({key, value}) => (key === 'containers' ? tree.items(value) : []))
@@ -124,7 +160,7 @@ function readEtcdCluster({tree, node, kind, name = kind, namespace}: KubernetesO
   return {
     settings: [
       ...variablesIn(entriesOf(tree, tree.at(spec, 'pod', 'etcdEnv'))),
-      ...flagsIn([...options, ...words], around),
+      ...flagsIn([...options, ...etcdOptionsOf(tree, spec)], around),
       ...flagsOf(tree, spec, around),
     ],
     release: tree.text(container, 'image') ?? tree.text(spec, 'version'),

@@ -1,6 +1,6 @@
 // deployment/config/read-kubernetes.ts: reads objects of Kubernetes: a static pod, or a StatefulSet with the
 // ConfigMaps and Secrets that it names. Kubernetes: "Define Dependent Environment Variables".
-import {dirname} from 'node:path';
+import {dirname, posix} from 'node:path';
 import type {Node} from 'yaml';
 import {argumentsAt} from './command.ts';
 import {expanded, expandedText} from './expand.ts';
@@ -296,6 +296,10 @@ class PodContainer {
     return {
       inside: tree.text(node, 'mountPath') ?? '',
       host: host === undefined ? undefined : `${host}/${subPath}`.replace(/\/$/, ''),
+      volume: posix.join(
+        tree.text(volume, 'persistentVolumeClaim', 'claimName') ?? tree.text(node, 'name') ?? '',
+        tree.text(node, 'subPathExpr') ?? subPath,
+      ),
       isKept: !tree.pairs(volume).some(({key}) => OF_THE_POD.test(key)),
       fileAt,
     };

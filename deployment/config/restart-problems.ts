@@ -1,6 +1,7 @@
 // deployment/config/restart-problems.ts: what must be repaired before any member restarts, whatever the
 // releases are. That needs no simulation.
 import {isIP} from 'node:net';
+import {hasFlagNamed} from '../../server-core/release/flags.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {START_CHANGES} from '../../server-core/release/ledger/start.ts';
 import {isSince, minorOf} from '../../server-core/release/release.ts';
@@ -110,6 +111,21 @@ export function problemsOfUses(flags: UserFlags, releases: readonly string[], ha
   return USES.filter(
     ({flag, endsIn}) => isOn(flags[flag] ?? '') && isLeft(endsIn) && !(hasData && flag === 'enable-v2'),
   ).map(({problem}) => problem);
+}
+
+/**
+ * kubeadm adds flags by its own version: up to 1.33 those of 3.5, from 1.36 on those of 3.6, and between them those that fit
+ * the tag. Kubernetes: getEtcdCommand in cmd/kubeadm/app/phases/etcd/local.go.
+ */
+export function problemsOfKubeadm({environment: {kubeadm = ''}}: MemberConfig, release: string): RestartProblem[] {
+  const minor = Number(/^v?1\.(\d+)/.exec(kubeadm)?.[1]);
+  const flag =
+    minor >= 36 ? 'feature-gates' : minor >= 25 && minor <= 33 ? 'experimental-initial-corrupt-check' : undefined;
+  if (flag === undefined || hasFlagNamed(release, flag)) return [];
+  const what = `etcd ${release} does not start with --${flag}, which kubeadm 1.${minor} adds`;
+  const remedy =
+    minor >= 36 ? 'Upgrade etcd to 3.6 before Kubernetes 1.36' : 'Upgrade Kubernetes to 1.34 before etcd 3.7';
+  return [{condition: undefined, what, advice: `${remedy}, because ${what}`, needsOtherFile: true}];
 }
 
 /** Talos passes flags that no file of the user shows. It replaced those that 3.7 has removed in siderolabs/talos#13404. */

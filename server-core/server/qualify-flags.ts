@@ -25,7 +25,7 @@ import {FLAG_CHANGES} from '../release/ledger/flags.ts';
 import {LEASE_CHANGES} from '../release/ledger/lease.ts';
 import {LEDGER_MINORS} from '../release/ledger/release-set.ts';
 import {START_CHANGES} from '../release/ledger/start.ts';
-import {fixesOf, isOf0, minorOf, numbersOf} from '../release/release.ts';
+import {fixesOf, isOf0, minorOf, numbersOf, versionOf} from '../release/release.ts';
 import {autoCompactionOf} from './compaction-flags.ts';
 import type {AutoCompaction} from './compactor.ts';
 import type {GivenFlag} from './flag-values.ts';
@@ -280,8 +280,8 @@ export function isSimulatedFlag(release: string, name: string, text: string): bo
   }
 }
 
-/** `3.6:max-learners`; a `v` in front of the release is ignored. */
-const SCOPED = /^(?:v?(\d+\.\d+(?:\.\d+)?):)?(.*)$/;
+/** `3.6:max-learners`, also with a release or a build; a `v` in front of it is ignored. */
+const SCOPED = /^(?:v?(\d+\.\d+(?:\.\d+(?:[-+][\w.+-]+)?)?):)?(.*)$/;
 
 /** The releases or minors that flags are limited to. */
 export function scopesOf(flags: Flags): string[] {
@@ -290,7 +290,7 @@ export function scopesOf(flags: Flags): string[] {
 
 /** Is that release, or its minor, the one that a flag is limited to? */
 export const isInScope = (release: string, scope: string): boolean =>
-  scope === numbersOf(release) || scope === minorOf(release);
+  scope === release || scope === versionOf(release) || scope === numbersOf(release) || scope === minorOf(release);
 
 /** What a member of that release is given. */
 function flagsFor(release: string, flags: Flags): GivenFlag[] {

@@ -5,6 +5,7 @@ import {markdownFiles, ROOT, type SourceFile} from '../source-files.ts';
 import {catalogueSections} from './catalogues.ts';
 import {commandSections} from './commands.ts';
 import {formatSections} from './formats.ts';
+import {gateSections} from './gate.ts';
 import {jsonFieldsFile} from './json-fields.ts';
 import {withSections} from './markdown.ts';
 import {planSections} from './plan-tables.ts';
@@ -32,6 +33,7 @@ export async function generatedFiles(): Promise<SourceFile[]> {
     ...commandSections(),
     ...formatSections(),
     ...releaseSections(),
+    ...gateSections(),
     ...(await catalogueSections()),
   };
   const textOf = (page: SourceFile): string => withSources(withSections(page, sections), readFromRoot);

@@ -66,6 +66,8 @@ export function verdictOf(
     ...passingRoute(answer),
     ...whyUndecided(answer),
     ...untriedItems(answer),
+    ...(answer.unjudged ?? []).map(({text}) => printable(`Not judged: ${text}.`)),
+    ...restartItems(answer),
     ...unreadItems(answer),
     ...imageItems(answer),
     ...minimumItems(answer),
@@ -88,12 +90,19 @@ export function verdictOf(
   };
 }
 
-function upToDate({safety, upgrade, states = []}: UpgradeAnswer, ofGate: readonly string[]): Verdict {
-  const summary = `The cluster runs ${upgrade.now} already, so there is nothing to try.`;
+const restartItems = ({restart}: UpgradeAnswer): string[] =>
+  restart === undefined
+    ? []
+    : [`The restart for the change of ${listed(restart.flags)} was tried in ${counted(restart.runCount, 'run')}.`];
+
+function upToDate(answer: UpgradeAnswer, ofGate: readonly string[]): Verdict {
+  const {safety, upgrade, states = []} = answer;
+  const [restart] = restartItems(answer);
+  const summary = restart ?? `The cluster runs ${upgrade.now} already, so there is nothing to try.`;
   const unusual = states.filter(({severity}) => severity !== 'note').map(stateText);
   return {
     safety,
-    headline: `UP TO DATE. ${summary}`,
+    headline: `${restart === undefined ? 'UP TO DATE' : WORDS[safety]}. ${summary}`,
     summary,
     condition: undefined,
     blocks: bullets([...unusual, ...ofGate]),

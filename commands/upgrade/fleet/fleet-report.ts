@@ -24,7 +24,7 @@ export interface FleetRow extends Gate {
 export const RESULTS: Readonly<Record<GateResult, {readonly words: string; readonly tone: Tone}>> = {
   failed: {words: 'failed', tone: 'bad'},
   undecided: {words: 'undecided', tone: 'open'},
-  accepted: {words: 'accepted', tone: 'good'},
+  accepted: {words: 'accepted', tone: 'open'},
   passed: {words: 'no problem found', tone: 'good'},
   'same-release': {words: 'same release', tone: 'good'},
   'up-to-date': {words: 'up to date', tone: 'good'},
@@ -57,7 +57,9 @@ export function namesIn(row: FleetRow): string {
 /** What a cluster that is not simply green has to say. */
 const detailsOf = (row: FleetRow): string[] => [
   ...new Set([
-    ...(row.result === 'undecided' && row.from !== undefined ? [row.headline, ...row.remarks] : []),
+    ...(row.result === 'undecided' && row.from !== undefined ? [row.headline, ...row.remarks] : []).filter(
+      (text) => !row.items.some((item) => text.includes(item.text)),
+    ),
     ...counting(row).map(itemText),
   ]),
 ];

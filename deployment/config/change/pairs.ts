@@ -1,7 +1,7 @@
-// deployment/config/pairs.ts: finds each cluster of a change among the clusters before that change.
+// deployment/config/change/pairs.ts: finds each cluster of a change among the clusters before that change.
 // Guarantee: a cluster counts as new only if no cluster from before is left that it could be.
 import {basename} from 'node:path';
-import {type ConfiguredCluster, tiesOf} from './clusters.ts';
+import {type ConfiguredCluster, tiesOf} from '../clusters.ts';
 
 /** `ambiguous`: several clusters have its name, and the files do not show which of them it was. */
 export type Predecessor = ConfiguredCluster | 'new' | 'ambiguous';
