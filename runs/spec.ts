@@ -59,6 +59,8 @@ export const SPEC_SCHEMA = z.object({
       build: BUILD_NAME,
       /** The other builds of the state that may be executed, the newest first. */
       earlier: z.array(BUILD_NAME),
+      /** How many more it names that could not be executed, so that nothing was compared with them. */
+      lostCount: whole.optional(),
       /** Since the last night. `located`: `baseline.changed` has all of it. */
       change: z.enum(['none', 'located', 'unknown']),
       /** The entries of `Etcdsim-Accept` in the commits since the earlier builds. */
@@ -123,6 +125,10 @@ export const withoutDrivers = (overrides: readonly PlanOverride[]): PlanOverride
     const {driver: _driver, withoutDriver: _reason, isClientBroken: _isBroken, ...build} = choice.build;
     return buildOverride(choice.release, build);
   });
+
+/** Has the state had another build than tonight's? */
+export const hasEarlierBuild = ({past}: Pick<CampaignSpec, 'past'>): boolean =>
+  past !== undefined && past.earlier.length + (past.lostCount ?? 0) > 0;
 
 /** The scenario that finds the most, and has the largest part of a campaign. */
 export const SEARCH = 'search';

@@ -53,6 +53,18 @@ export async function lockFolder(out: string, quietMs = QUIET_MS): Promise<() =>
   }
 }
 
+/** The same for a folder that others hold only for moments. Undefined: it was not free within that time. */
+export async function awaitFolder(folder: string, patienceMs: number): Promise<(() => void) | undefined> {
+  for (const untilMs = performance.now() + patienceMs; performance.now() < untilMs; await sleepMs(randomInt(20, 200))) {
+    try {
+      return await lockFolder(folder);
+    } catch (error) {
+      if (!(error instanceof InputError)) throw error;
+    }
+  }
+  return undefined;
+}
+
 /** Removes the files of dead processes. */
 async function otherHolder(out: string, own: string, quietMs: number): Promise<Holder | undefined> {
   for (const name of readdirSync(out).filter((one) => LOCK_FILE.test(one))) {

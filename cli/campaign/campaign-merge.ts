@@ -86,7 +86,7 @@ export async function campaignMergeCommand(folders: readonly string[], given: Me
     const otherCode = isSameCode ? [] : [`The shards ran etcdsim ${file.spec.code}, so this merge made no experiment.`];
     const report = results.report(file, {...reservations, warnings: [...warnings, ...otherCode]});
     await writeReports(out, report, warn);
-    results.record(file);
+    await results.recordInTurn(file);
     writeManifest(out, {...file, ...results.counts});
     const {tally} = results;
     const totals = [

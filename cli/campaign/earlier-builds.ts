@@ -43,9 +43,11 @@ export async function earlierBuildsOf({state, mayExecute, id, overrides}: Night)
   if (replaces === undefined || tested === undefined) return undefined;
   const checkout = checkoutOf(tested.file);
   const commit = tested.commit ?? (checkout && askGit(checkout, ['rev-parse', '--verify', '--quiet', 'HEAD']));
-  // A night that runs again is judged as it was the first time.
-  const kept = readKeptBuilds(state).filter(({night}) => night !== id);
   const key = keyOfBuild(tested);
+  // A night that runs again is judged as it was the first time. But one id can also be given to several builds.
+  const stored = readKeptBuilds(state);
+  const ofOtherNights = stored.filter(({night}) => night !== id);
+  const kept = ofOtherNights.length > 0 ? ofOtherNights : stored.filter((one) => one.key !== key);
   const others = kept.filter((one) => one.key !== key);
   const notes: string[] = [];
   if (!mayExecute && others.length > 0)
@@ -68,6 +70,7 @@ export async function earlierBuildsOf({state, mayExecute, id, overrides}: Night)
   const past = {
     build: BUILD_NAME.parse({...tested, commit}),
     earlier: builds.map(({name}) => name),
+    ...(mayExecute && builds.length < others.length && {lostCount: others.length - builds.length}),
     change: isSameBuild ? ('none' as const) : kindOfChange(baseline, tested, newest?.name === kept[0]?.build),
     accepts,
   };

@@ -1,6 +1,6 @@
 // Nights on real binaries with one state. 3.4.23 does not deliver a compacted deletion (#18089), and 3.5.16 does.
 import {spawnSync} from 'node:child_process';
-import {appendFileSync, cpSync, existsSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {appendFileSync, cpSync, existsSync, readFileSync, renameSync, rmSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {describe, expect, onTestFinished, test} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
@@ -49,6 +49,10 @@ describe.runIf(!Object.values(folders).includes(undefined))('a night on a binary
     expect(night('bad', ...JUDGED, '--id', 'second')).toMatchObject(red);
     expect(night('bad2', ...JUDGED)).toMatchObject(red);
     expect(night('bad2', '--fail-on', 'new').status).toBe(0);
+    const [{name}] = JSON.parse(readFileSync(join(cwd, '.etcdsim/state.json'), 'utf8')).causes;
+    writeFileSync(join(cwd, 'accept.txt'), `${name}\n`);
+    expect(night('bad2', ...JUDGED, '--accept', 'accept.txt').status).toBe(0);
+    expect(night('bad2', ...JUDGED)).toMatchObject(red);
     expect(night('good2', ...JUDGED)).toMatchObject(result(0, /^PASSED {2}no regression.*\n\n {2}RESOLVED/m));
   });
 
@@ -71,6 +75,15 @@ describe.runIf(!Object.values(folders).includes(undefined))('a night on a binary
     const {builds} = JSON.parse(readFileSync(join(cwd, '.etcdsim/builds.json'), 'utf8'));
     expect([merged.status, builds.length]).toEqual([1, 3]);
     expect(regression).toMatchObject({first: builds[1].build, without: builds[2].build});
+  });
+
+  test('is undecided while the earlier build is missing, also if both have one id', () => {
+    const {cwd, night} = newNights();
+    night('good', '--id', 'same');
+    renameSync(join(cwd, '.etcdsim/builds'), join(cwd, 'lost'));
+    expect(night('bad', ...JUDGED, '--id', 'same')).toMatchObject(result(3, /^UNDECIDED/m));
+    cpSync(join(cwd, 'lost'), join(cwd, '.etcdsim/builds'), {recursive: true});
+    expect(night('bad', ...JUDGED)).toMatchObject(result(1, /^FAILED {2}1 regression/m));
   });
 
   test('executes no build of a folder that merely lies there', () => {

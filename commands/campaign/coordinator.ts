@@ -147,7 +147,7 @@ export class Coordinator {
     const report = results.report(this.file);
     this.tellCauses();
     await this.write(report);
-    if (ended !== 'interrupted') this.record();
+    if (ended !== 'interrupted') await this.record();
     this.save();
     // Only now may the workers leave: a campaign that is continued needs them.
     await this.queue?.stop(ended !== 'interrupted').finally(() => this.queue?.close());
@@ -323,9 +323,9 @@ export class Coordinator {
   }
 
   /** A state that cannot be written does not change the outcome. */
-  private record(): void {
+  private async record(): Promise<void> {
     try {
-      this.options.results.record(this.file);
+      await this.options.results.recordInTurn(this.file);
     } catch (error) {
       if (!(error instanceof InputError)) throw error;
       this.options.warn(`warning: the state lacks this campaign: ${error.message}`);

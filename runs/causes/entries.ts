@@ -4,7 +4,7 @@
 import type {CauseStatus} from '../../reports/campaign/campaign-report.ts';
 import type {BuildName} from '../baseline/change/change.ts';
 import type {AcceptedFailures} from '../results/accepted-failures.ts';
-import type {CampaignSpec} from '../spec.ts';
+import {type CampaignSpec, hasEarlierBuild} from '../spec.ts';
 import type {EarlierCause, Past, State} from '../state/state.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
 import type {Alike, Found, Group, Replay} from './found.ts';
@@ -64,7 +64,7 @@ export function regressionOf(
 /** Could an earlier build still show that it is a regression? */
 export function isUndated(entry: Entry, {past: night}: Pick<CampaignSpec, 'past'>): boolean {
   const {own, earlier, past, status} = entry;
-  if (night === undefined || night.earlier.length === 0 || entry.unseen !== undefined) return false;
+  if (night === undefined || !hasEarlierBuild({past: night}) || entry.unseen !== undefined) return false;
   if (!['new', 'open'].includes(status)) return false;
   if (regressionOf(entry, night.build) !== undefined || own?.age?.verdict === 'old') return false;
   // No night keeps a difference from the model as a cause, so only a comparison says that it is new.

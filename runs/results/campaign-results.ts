@@ -6,7 +6,8 @@ import {CauseThreads, type CauseThreadsOptions} from '../causes/cause-threads.ts
 import {saveProfiles} from '../comparison/cost-tally.ts';
 import type {Manifest} from '../output/manifest.ts';
 import type {ResultLine} from '../output/result-line.ts';
-import {type NightInput, recordNight} from '../state/record-night.ts';
+import {isRecorded, type NightInput, recordNight} from '../state/record-night.ts';
+import {inTurnAt} from '../state/state.ts';
 import {BroadLines} from './broad-lines.ts';
 import {makeReport} from './make-report.ts';
 import type {ReportInput, Reservations} from './report-input.ts';
@@ -73,5 +74,11 @@ export class CampaignResults {
     const {stateFolder, out, accepted, build} = this.options;
     if (stateFolder === undefined) return;
     recordNight(stateFolder, out, {file, accepted, build, tally: this.tally, found: this.causes.found});
+  }
+
+  /** The same, when other campaigns can end at this moment. */
+  async recordInTurn(file: Manifest): Promise<void> {
+    const {stateFolder} = this.options;
+    if (stateFolder !== undefined && isRecorded(file)) await inTurnAt(stateFolder, () => this.record(file));
   }
 }

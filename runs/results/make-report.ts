@@ -29,7 +29,7 @@ import {countedSituations} from '../jobs/situation-counts.ts';
 import type {Manifest} from '../output/manifest.ts';
 import {isFinished} from '../output/manifest.ts';
 import type {CampaignSpec} from '../spec.ts';
-import {hasOnlyCost, isOwnBaseline, isPart, isReview, SEARCH, scenariosOf} from '../spec.ts';
+import {hasEarlierBuild, hasOnlyCost, isOwnBaseline, isPart, isReview, SEARCH, scenariosOf} from '../spec.ts';
 import {nightOf} from '../state/record-night.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
 import {branchesOf} from './branches.ts';
@@ -61,7 +61,7 @@ export function makeReport(input: ReportInput): CampaignReport {
     ...outcomeOf(input, entries, causes, cost),
     failOn,
     failOnSeverity: input.failOnSeverity,
-    past: spec.past && {isComparable: spec.past.earlier.length > 0 || spec.past.change === 'none'},
+    past: spec.past && {isComparable: hasEarlierBuild(spec) || spec.past.change === 'none'},
     ...(file.ended === 'causes' && {stoppedAfter: spec.limits.stopAfter}),
     baseline: baseline && {
       ...baseline.build,

@@ -74,3 +74,12 @@ test.each([
   const cause = {name: 'stale-read', formerNames: [], title: 'A stale read', check: STALE.check, isUndated: true};
   expect(night({state: {...NO_STATE, nights: [last], causes: [{...cause, isUntried}]}})).toMatch(expected);
 });
+
+test('a regression without a reproduction, such as a withheld one, stands in a night that does not meet it', () => {
+  const last = {id: 'last', date: '2026-12-02', runCount: 1, scenarios: {}, causes: {'stale-read': 1}, resolved: []};
+  const regression = {without: LAST, first: TONIGHT, functions: []};
+  const cause = {name: 'stale-read', formerNames: [], title: 'A stale read', check: STALE.check, regression};
+  expect(night({fails: false, state: {...NO_STATE, nights: [last], causes: [cause]}})).toMatch(
+    /^FAILED {2}1 regression/,
+  );
+});

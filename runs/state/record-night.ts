@@ -101,10 +101,14 @@ function cursorOf(spec: Manifest['spec'], {experiments}: Tally): Pick<StoredNigh
   return {experiments: {...cursor, build: lastBuildOf(spec)}};
 }
 
-/** A shard writes nothing, because the merge does; nor does a campaign whose self-check has failed. Throws InputError. */
+/** A shard writes nothing, because the merge does; nor does a campaign whose self-check has failed. */
+export const isRecorded = ({spec, selfCheck}: Manifest): boolean =>
+  spec.shard.count === 1 && selfCheck?.isFound !== false;
+
+/** Throws InputError. */
 export function recordNight(folder: string, out: string, input: NightInput): void {
-  const {spec, selfCheck} = input.file;
-  if (spec.shard.count > 1 || selfCheck?.isFound === false) return;
+  const {spec} = input.file;
+  if (!isRecorded(input.file)) return;
   const keep: Keep = (explanation) =>
     copiedExplanation(explanation, {
       from: out,
@@ -120,7 +124,10 @@ export function recordNight(folder: string, out: string, input: NightInput): voi
   });
   for (const one of unused) rmSync(join(folder, one), {recursive: true, force: true});
   storePlans(folder, input.tally.plans);
-  if (spec.past !== undefined && input.build !== undefined) keepInState(folder, input.build, spec.past.build, spec.id);
+  // A build without a run would push out one that was tested.
+  const isTested = input.tally.total('runCount') > 0;
+  if (spec.past !== undefined && input.build !== undefined && isTested)
+    keepInState(folder, input.build, spec.past.build, spec.id);
 }
 
 /** Copies an explanation into the state. */
@@ -181,7 +188,8 @@ function earlierCauseOf(entry: Entry, spec: Manifest['spec'], keep: Keep): Earli
     formerNames: [...formerNames],
     ...factsOf(entry),
     symptomOf: own?.symptomOf ?? earlier?.symptomOf,
-    regression: regressionOf(entry, spec.past?.build),
+    // It is one again when its line is taken out of the accept file.
+    regression: regressionOf({...entry, status: 'open'}, spec.past?.build),
     isUndated: isUndated(entry, spec) || undefined,
     isUntried: isUntried(entry, spec) || undefined,
     publicBug: own?.publicBug,

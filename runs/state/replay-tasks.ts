@@ -56,14 +56,14 @@ export function sparedCauses({state, spec}: Pick<Campaign, 'state' | 'spec'>): E
 }
 
 /**
- * Those that a night reports even if no run has them. A regression stands until its reproduction passes. If only
+ * Those that a night reports even if no run has them. A regression stands until its reproduction passes, or for ever without one. If only
  * regressions fail the job, so do all others, which completes the list.
  */
 export function standingCauses({state, spec, failOn}: Pick<Campaign, 'state' | 'spec'> & FailRules): EarlierCause[] {
   const spared = sparedCauses({state, spec});
   const nights = nightsBefore(state, spec.id);
   const stands = ({regression, small}: EarlierCause): boolean =>
-    spec.past !== undefined && small !== undefined && (regression !== undefined || failOn === 'regression');
+    spec.past !== undefined && (regression !== undefined || (small !== undefined && failOn === 'regression'));
   return state.causes.filter((one) => isOpen(pastOf(namesOf(one), nights)) && (spared.includes(one) || stands(one)));
 }
 

@@ -4,7 +4,8 @@
 import {existsSync} from 'node:fs';
 import {join} from 'node:path';
 import {z} from 'zod';
-import {isFolder, writeText} from '../../base/host/files.ts';
+import {isFolder, requireFolder, writeText} from '../../base/host/files.ts';
+import {awaitFolder} from '../../base/host/folder-lock.ts';
 import {readVersioned} from '../../base/host/versioned-file.ts';
 import {InputError} from '../../base/input-error.ts';
 import {programInSymptom} from '../../history/findings/same-failure.ts';
@@ -29,7 +30,7 @@ const earlierCause = z.object({
   component: z.string().optional(),
   /** The cause whose bug it has too. */
   symptomOf: nameSchema.optional(),
-  /** Until it is resolved or accepted. */
+  /** Until it is resolved. Accepting only hides it. */
   regression: regressionSchema.optional(),
   /** No comparison has shown yet whether it is a regression. */
   isUndated: z.boolean().optional(),
@@ -112,6 +113,20 @@ export function changeState(folder: string, change: (old: State) => State): void
   // A line for each cause and night keeps the differences small if the state is in a repository.
   const head = JSON.stringify(FORMAT).slice(0, -1);
   writeText(join(folder, FILE), `${head},"causes":${lines(causes)},"nights":${lines(nights)}}\n`);
+}
+
+const PATIENCE_MS = 120_000;
+
+/** Nights that end at once would overwrite each other. Throws InputError. */
+export async function inTurnAt(folder: string, write: () => void): Promise<void> {
+  requireFolder(folder, '--state');
+  const release = await awaitFolder(folder, PATIENCE_MS);
+  if (release === undefined) throw new InputError(`--state ${folder}: another campaign has held it for two minutes`);
+  try {
+    write();
+  } finally {
+    release();
+  }
 }
 
 /** The nights before this one. A night that runs again is judged as it was the first time, so a retry does not turn a new cause into an open one. */
