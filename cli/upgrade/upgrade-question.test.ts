@@ -101,3 +101,8 @@ test.each([
   const passed = {safety: 'no-problem-found', upgrade: {}, recommended: [{release: '3.4.23'}, {release}]};
   expect(withStates(passed, [{kind: 'stale-term', severity: 'note'}]).safety).toBe(safety);
 });
+
+test('data of a minor release that is not known is refused with a step that works', async () => {
+  const given = {from: '3.8.0-alpha.0', to: '3.7.5', by: 'in-place', dataDir: 'copy'};
+  await expect(questionOf(given, [])).rejects.toThrow('ask without --data-dir');
+});

@@ -341,6 +341,19 @@ test('a learner is left as it is, unless it is the only survivor', async () => {
   ]);
 });
 
+test('--without takes the members that a forced start has removed', async () => {
+  const saved = {};
+  await happen({...OPTIONS, members: 3}, async ({cluster}) => {
+    const [m1] = cluster.members;
+    await write({cluster, client: m1.client}, 'k', 3);
+    for (const member of cluster.members) await member.kill();
+    await m1.start({forceNewCluster: true});
+    await write({cluster, client: m1.client}, 'l', 1);
+    saved.m1 = filesOf(m1);
+  });
+  expect((await answerFor(saved, undefined, {without: ['m2', 'm3']})).verdict).not.toBe('none-found');
+});
+
 test('a learner that has lost its directory needs a repair', async () => {
   const saved = {};
   await happen({...OPTIONS, members: 1}, async ({cluster}) => {

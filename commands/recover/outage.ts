@@ -12,6 +12,7 @@ import {canBeChosen, type Decision, withChoice} from '../../deployment/examinati
 import type {Side} from '../../deployment/examination/sides/sides.ts';
 import type {HistoryState} from '../../deployment/examination/stored/history-state.ts';
 import {
+  everListedIn,
   isSameMember,
   type ListedMember,
   type Machine,
@@ -118,7 +119,11 @@ export function outageOf(given: OutageGiven): Outage | undefined {
   // The kept side can be one member that was forced or founded alone. The voters of the other sides must join it too.
   for (const {name, peerUrls, clientUrls} of votersOfOtherSides(decision, state))
     if (!all.some((machine) => isSameMember(machine, {name, peerUrls}))) all.push({name, peerUrls, clientUrls});
-  const leftOut = leftOutOf(all, listed, without);
+  const leftOut = leftOutOf(
+    all,
+    without.length === 0 ? listed : [...listed, ...history.flatMap(everListedIn)],
+    without,
+  );
   const machines = all.filter((one) => !leftOut.includes(one));
   const program = programOf(given, version);
   const site = siteOfMachines(machines, history, configs, program.release);

@@ -84,7 +84,11 @@ export function programOf(given: ProgramGiven, version: string): Program {
     return instead(program) ?? program;
   }
   if (fitting === undefined)
-    throw new InputError(`the cluster version of the data is ${version || 'unknown'}; give the release with --release`);
+    throw new InputError(
+      !version
+        ? 'the cluster version of the data is unknown; give the release with --release'
+        : `the cluster version of the data is ${version}, which this etcdsim does not know; give that etcd with --binary`,
+    );
   const others = [...new Set([...(logFacts?.releases ?? []), ...configs].map(({release}) => release))].flatMap(
     (release) =>
       release !== undefined && minorOf(release) !== minorOf(fitting) && isReleased(release) && isSince(release, '3.0.0')

@@ -138,7 +138,9 @@ function releaseFor(path: string, source: NamedFiles, next: readonly string[]): 
     throw new DamagedDir(path, startsOn(source, next.length === 0 ? Object.values(DEFAULT_RELEASES) : next), damages);
   if (db === undefined && first !== undefined)
     throw new InputError(`${first.file}: offset ${first.offset}: ${first.reason}`);
-  throw new InputError(`${path}: its cluster version is ${db?.content.clusterVersion || 'unknown'}; pass --release`);
+  const version = db?.content.clusterVersion;
+  if (!version) throw new InputError(`${path}: its cluster version is unknown; pass --release`);
+  throw new InputError(`${path}: its cluster version is ${version}, and this etcdsim cannot simulate such data`);
 }
 
 /** The default release of the cluster version, which the database has, and up to 3.6 also each snapshot. */

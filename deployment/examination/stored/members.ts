@@ -116,6 +116,12 @@ export function ownerOf(input: Input): ListedMember | undefined {
   return owner;
 }
 
+/** All that its log has listed, also those that were removed since, as a forced start does. */
+export const everListedIn = (input: Input): ListedMember[] =>
+  [...(input.log?.entries.values() ?? [])]
+    .filter(({type}) => type === 'EntryConfChange')
+    .flatMap(({index}) => listedIn(stateIn(input, [], index - 1)));
+
 /** A configuration says where a member is now. If none is that of a listed member, the cluster moves to new machines. */
 function withConfigs(machines: readonly Machine[], configs: readonly MemberConfig[]): Machine[] {
   const configured = configs.flatMap((config) => {
