@@ -2,6 +2,7 @@
 
 import {describe, expect, it} from 'vitest';
 import {findRealBinaries} from '../base/testing/outside.ts';
+import {isFullSweep} from '../base/testing/sample.ts';
 import {withView} from '../cluster/engines/binary/current-view.ts';
 import {findBuilds} from '../cluster/engines/binary/find-builds.ts';
 import {RunView} from '../cluster/evidence/specification/run-view.ts';
@@ -38,7 +39,7 @@ const isOfMember = async ({record}) =>
 const explained = (run) => explainRun(run, {command: '', limits: {trialsMax: 60, budget: new Budget(150_000)}});
 
 describe.skipIf(build === undefined)('a failure through a proxy', () => {
-  it("is a member's if it stays without the proxy", async () => {
+  it.runIf(isFullSweep)("is a member's if it stays without the proxy", async () => {
     const users = [
       ...['root', 'alice'].map((name) => call('Auth/UserAdd', {name, password: 'pw'})),
       call('Auth/UserGrantRole', {user: 'root', role: 'root'}),

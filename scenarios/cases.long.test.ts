@@ -47,7 +47,7 @@ const verified = new Set([...KNOWN_BUGS.values()].map((bug) => `${bug.case}.case
 describe.each(
   sampled(
     cases.map(({file, one}) => [one.title, file, one] as const),
-    30,
+    16,
   ),
 )('%s', (title, file, one) => {
   const {options} = one;

@@ -98,7 +98,7 @@ describe('runs', () => {
   test.each(
     sampled(
       SCENARIOS.map(({name}) => name),
-      12,
+      8,
     ),
   )('%s: a seed finds nothing, and gives the same digest twice', (name) => {
     const seed = SEEDS[name] ?? 1;

@@ -8,7 +8,6 @@ import {ROOT} from './source-files.ts';
 
 /** One entry of the lock file, or a package.json. */
 interface Package {
-  readonly link?: boolean;
   readonly resolved?: string;
   readonly version?: string;
   readonly integrity?: string;
@@ -26,7 +25,6 @@ interface Package {
 const readJson = (path: string) => JSON.parse(readFileSync(join(ROOT, path), 'utf8'));
 const packages: Readonly<Record<string, Package>> = readJson('package-lock.json').packages;
 const entries = Object.entries(packages);
-const locals = entries.filter(([path]) => !path.includes('node_modules')).map(([path]) => path);
 
 /** The entry that `name` means in the package at `path`: the nearest node_modules, upwards. */
 function findEntry(path: string, name: string): Package | undefined {
@@ -37,9 +35,9 @@ function findEntry(path: string, name: string): Package | undefined {
   }
 }
 
-test.each(locals)('the lock file was written from %j', (path) => {
-  const {dependencies, devDependencies, optionalDependencies, engines}: Package = readJson(join(path, 'package.json'));
-  expect(packages[path]).toMatchObject(
+test('the lock file was written from package.json', () => {
+  const {dependencies, devDependencies, optionalDependencies, engines}: Package = readJson('package.json');
+  expect(packages['']).toMatchObject(
     JSON.parse(JSON.stringify({dependencies, devDependencies, optionalDependencies, engines})),
   );
 });
@@ -50,9 +48,7 @@ test('every dependency of every package is locked, those for other platforms inc
       .filter((name) => findEntry(path, name) === undefined)
       .map((name) => `${path} needs ${name}`),
   );
-  const unhashed = entries.filter(
-    ([path, {link, integrity}]) => link !== true && !locals.includes(path) && !/^sha512-/.test(integrity ?? ''),
-  );
+  const unhashed = entries.filter(([path, {integrity}]) => path !== '' && !/^sha512-/.test(integrity ?? ''));
   expect([missing, unhashed]).toEqual([[], []]);
 });
 
@@ -62,8 +58,7 @@ test.each([
   ['win32', 'x64'],
 ])('npm ci accepts the lock file on %s %s', (os, cpu) => {
   const folder = mkdtempSync(join(tmpdir(), 'etcdsim-'));
-  for (const path of ['package-lock.json', ...locals.map((local) => join(local, 'package.json'))])
-    cpSync(join(ROOT, path), join(folder, path));
+  for (const path of ['package-lock.json', 'package.json']) cpSync(join(ROOT, path), join(folder, path));
   const line = `npm ci --loglevel=notice --dry-run --offline --ignore-scripts --os ${os} --cpu ${cpu}`;
   const {status, stdout, stderr} = spawnSync(line, {shell: true, cwd: folder, encoding: 'utf8'});
   expect([status, stderr]).toEqual([0, '']);

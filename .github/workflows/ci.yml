@@ -1,4 +1,4 @@
-# The stages of .ci/run as parallel jobs. The night adds those that draw new seeds.
+# The stages of .ci/run as parallel jobs. The night makes whole sweeps, and adds the stages that draw new seeds.
 name: CI
 on:
   pull_request:
@@ -41,6 +41,7 @@ jobs:
         stage: ${{ fromJSON(needs.stages.outputs.names) }}
     env:
       STAGE: ${{ matrix.stage }}
+      FORM: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '--release' || '' }}
     steps:
       - uses: actions/checkout@v7
         with:
@@ -57,7 +58,7 @@ jobs:
           cache-dependency-path: "**/go.sum"
       - uses: mamba-org/setup-micromamba@v2
         if: matrix.stage == 'services'
-      - run: .ci/run "$STAGE"
+      - run: .ci/run ${FORM:+"$FORM"} "$STAGE"
       - uses: actions/upload-artifact@v7
         if: matrix.stage == 'site'
         with:

@@ -1,8 +1,10 @@
 // A campaign against a baseline: only a failure that the baseline lacks fails the job.
+
 import {chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
 import {findCurrentBinaries, findRealBinaries} from '../../base/testing/outside.ts';
+import {isFullSweep} from '../../base/testing/sample.ts';
 import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
 import {onBuilds, overridesFor} from '../../history/engine.ts';
 import {planFileOverride} from '../../history/overrides.ts';
@@ -64,7 +66,7 @@ test.runIf(real.size > 0)('a bug that the baseline has too is old, and does not 
   expect(text).toContain('With the same seed, the baseline fails in the same way');
 });
 
-test.runIf(current.size > 0)('a build that never syncs its WAL has a new failure', async () => {
+test.runIf(isFullSweep && current.size > 0)('a build that never syncs its WAL has a new failure', async () => {
   const etcd = join(current.get('3.6.18'), 'etcd');
   const broken = build('no-sync', withCodeAt(etcd, 'fileutil.Fdatasync', RETURN_NIL));
   // With seed 1 the member ends in a rare way, which stays undecided after a minute of comparing.
@@ -82,17 +84,20 @@ test.runIf(current.size > 0)('a wrong response is new by one run of the baseline
   expect(text).toMatch(/the baseline makes the same run until this build goes wrong. The first difference is KV\//);
 });
 
-test.runIf(current.size > 0)('a harmless change passes even as a refactoring, and its runs are identical', async () => {
-  const etcd = join(current.get('3.6.18'), 'etcd');
-  const quiet = build('no-metric', withCodeAt(etcd, 'prometheus.(*histogram).Observe', RETURN_NIL));
-  const plan = powerCut('3.6.18', {traffic: {clientCount: 2, operationsPerSecond: 20, workloads: {}}});
-  const {code, text} = await campaign('harmless', plan, quiet, etcd, '--fail-on', 'changed-behaviour');
-  expect([code, text]).toEqual([
-    0,
-    expect.stringMatching(/2 passing runs executed your change.* identical on the baseline/),
-  ]);
-  expect(text).not.toContain('only in timing');
-});
+test.runIf(isFullSweep && current.size > 0)(
+  'a harmless change passes even as a refactoring, and its runs are identical',
+  async () => {
+    const etcd = join(current.get('3.6.18'), 'etcd');
+    const quiet = build('no-metric', withCodeAt(etcd, 'prometheus.(*histogram).Observe', RETURN_NIL));
+    const plan = powerCut('3.6.18', {traffic: {clientCount: 2, operationsPerSecond: 20, workloads: {}}});
+    const {code, text} = await campaign('harmless', plan, quiet, etcd, '--fail-on', 'changed-behaviour');
+    expect([code, text]).toEqual([
+      0,
+      expect.stringMatching(/2 passing runs executed your change.* identical on the baseline/),
+    ]);
+    expect(text).not.toContain('only in timing');
+  },
+);
 
 test.runIf(real.size > 0)(
   'a defect that shows after the builds have parted is compared by new futures of the same past',

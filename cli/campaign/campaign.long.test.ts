@@ -1,9 +1,11 @@
 // Campaigns end early all the time: CI systems cancel jobs, disks are full, people press Ctrl-C. No result is lost then.
+
 import {spawnSync} from 'node:child_process';
 import {existsSync, mkdtempSync, readdirSync, readFileSync, realpathSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join, resolve} from 'node:path';
 import {expect, test, vi} from 'vitest';
+import {isFullSweep} from '../../base/testing/sample.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import {Stopper} from '../../runs/stopper.ts';
 import {LAGGING_FOLLOWERS, LOST_WRITE, planText} from '../../scenarios/testing/plans.ts';
@@ -100,7 +102,7 @@ test('--max-failures ends a campaign, and --junit works with one seed', () => {
   expect(readFileSync(join(cwd, 'one.xml'), 'utf8')).toMatch(/<testsuite name="healthy" tests="\d+" failures="1"/);
 });
 
-test('--accept does not count listed failures, and a list can have only hashes', () => {
+test.runIf(isFullSweep)('--accept does not count listed failures, and a list can have only hashes', () => {
   const cwd = newFolder();
   const run = (...args: string[]) => spawnSync(PROGRAM, args, {cwd, env, encoding: 'utf8'});
   // A real release with a known bug: deliberate defects are never accepted.

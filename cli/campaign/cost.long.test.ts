@@ -1,9 +1,11 @@
 // The costs of a real binary that forgets to delete from a map: from the campaign to the profile.
+
 import {execFileSync} from 'node:child_process';
 import {mkdirSync, rmSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
 import {findCurrentBinaries, findGo} from '../../base/testing/outside.ts';
+import {isFullSweep} from '../../base/testing/sample.ts';
 import {withoutCalls} from '../../sim/linux/testing/changed-program.ts';
 import {newFolder, startEtcdsim} from '../testing/campaigns.ts';
 
@@ -21,7 +23,7 @@ test.each([
   expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
 });
 
-test.runIf(current.size > 0 && go !== undefined)(
+test.runIf(isFullSweep && current.size > 0 && go !== undefined)(
   'a leak is a warning with its line, and can fail the job',
   async () => {
     const etcd = join(current.get('3.6.18'), 'etcd');

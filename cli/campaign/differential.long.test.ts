@@ -1,8 +1,10 @@
 // The differential test on a real binary from which a call has been removed: from the job to its review.
+
 import {mkdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
 import {findCurrentBinaries} from '../../base/testing/outside.ts';
+import {isFullSweep} from '../../base/testing/sample.ts';
 import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
 import {batchesOf} from '../../runs/baseline/differential/batches.ts';
 import {runScripts} from '../../runs/baseline/differential/run-scripts.ts';
@@ -68,7 +70,7 @@ test.runIf(current.size > 0)('a build is upgraded to the next minor if that is a
   expect(seen.map(({subject}) => subject)).toContain('info: updated cluster version');
 });
 
-test.runIf(current.size > 0)('a missing line of the log is found, and nothing else', async () => {
+test.runIf(isFullSweep && current.size > 0)('a missing line of the log is found, and nothing else', async () => {
   const strict = ['--fail-on', 'changed-behaviour'];
   const {code, stdout} = await job(
     'flags',

@@ -5,6 +5,7 @@ import {appendFileSync, existsSync, readdirSync, readFileSync, renameSync, rmSyn
 import {dirname, join} from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {findCurrentBinaries, findGo} from '../../base/testing/outside.ts';
+import {isFullSweep} from '../../base/testing/sample.ts';
 import {DRIVER_NAME, sha256Of} from '../../cluster/engines/binary/build-file.ts';
 import {DRIVER_SOURCE} from '../../cluster/engines/binary/driver/driver-file.ts';
 import {writeSmallCheckout} from '../../cluster/engines/binary/driver/testing/small-checkout.ts';
@@ -106,37 +107,40 @@ describe.runIf(go !== undefined && installed !== undefined)('the driver', () => 
     expect(new Set(kept).size).toBe(2);
   });
 
-  test('a record needs its file only if its run has used it, and replay --binary tries the client of another build', async () => {
-    const file = join(checkout, 'client/v3/kv.go');
-    const correct = readFileSync(file, 'utf8');
-    writeFileSync(
-      file,
-      correct.replace(/^func \(kv \*kv\) Do\(.*$/m, '$&\n\tif op.t == tPut {\n\t\tpanic("planted")\n\t}'),
-    );
-    expect(await runPlan('through', {through: {program: 'clientv3'}})).toBe(1);
-    writeFileSync(file, correct);
-    const record = JSON.parse(read('through-1/run.json'));
-    const rate = {runCount: 9, failedCount: 9, situation: []};
-    writeFileSync(join(root, 'through-1/run.json'), JSON.stringify({...record, rate}));
-    const fix = await etcdsim('replay', '../through-1/run.json', '--binary', 'bin');
-    expect(fix.stdout).toMatch(/^FIXED .*\n {2}Replaced: etcdsim-driver. Not replaced: etcd 3.7.5/);
+  test.runIf(isFullSweep)(
+    'a record needs its file only if its run has used it, and replay --binary tries the client of another build',
+    async () => {
+      const file = join(checkout, 'client/v3/kv.go');
+      const correct = readFileSync(file, 'utf8');
+      writeFileSync(
+        file,
+        correct.replace(/^func \(kv \*kv\) Do\(.*$/m, '$&\n\tif op.t == tPut {\n\t\tpanic("planted")\n\t}'),
+      );
+      expect(await runPlan('through', {through: {program: 'clientv3'}})).toBe(1);
+      writeFileSync(file, correct);
+      const record = JSON.parse(read('through-1/run.json'));
+      const rate = {runCount: 9, failedCount: 9, situation: []};
+      writeFileSync(join(root, 'through-1/run.json'), JSON.stringify({...record, rate}));
+      const fix = await etcdsim('replay', '../through-1/run.json', '--binary', 'bin');
+      expect(fix.stdout).toMatch(/^FIXED .*\n {2}Replaced: etcdsim-driver. Not replaced: etcd 3.7.5/);
 
-    renameSync(buildsIn(record.overrides)['3.7.5'].driver.file, join(root, 'copy'));
-    const lost = await etcdsim('replay', '../through-1/run.json');
-    expect([lost.code, lost.stderr]).toEqual([2, expect.stringContaining('needs the driver for the Go client')]);
-    const found = await etcdsim('replay', '../through-1/run.json', '--binary', 'bin', '--binary', '../copy');
-    expect(found.stdout).toContain(record.digest);
+      renameSync(buildsIn(record.overrides)['3.7.5'].driver.file, join(root, 'copy'));
+      const lost = await etcdsim('replay', '../through-1/run.json');
+      expect([lost.code, lost.stderr]).toEqual([2, expect.stringContaining('needs the driver for the Go client')]);
+      const found = await etcdsim('replay', '../through-1/run.json', '--binary', 'bin', '--binary', '../copy');
+      expect(found.stdout).toContain(record.digest);
 
-    // A campaign gives each of its runs the driver.
-    expect(await runPlan('direct', {})).toBe(0);
-    const direct = JSON.parse(read('direct-1/run.json'));
-    const driver = {file: join(root, 'gone'), sha256: '0'.repeat(64), features: []};
-    const overrides = direct.overrides.map((one) =>
-      one.path === 'binary:3.7.5' ? {...one, value: {...one.value, driver}} : one,
-    );
-    writeFileSync(join(root, 'direct-1/run.json'), JSON.stringify({...direct, overrides}));
-    expect((await etcdsim('replay', '../direct-1/run.json')).code).toBe(0);
-  });
+      // A campaign gives each of its runs the driver.
+      expect(await runPlan('direct', {})).toBe(0);
+      const direct = JSON.parse(read('direct-1/run.json'));
+      const driver = {file: join(root, 'gone'), sha256: '0'.repeat(64), features: []};
+      const overrides = direct.overrides.map((one) =>
+        one.path === 'binary:3.7.5' ? {...one, value: {...one.value, driver}} : one,
+      );
+      writeFileSync(join(root, 'direct-1/run.json'), JSON.stringify({...direct, overrides}));
+      expect((await etcdsim('replay', '../direct-1/run.json')).code).toBe(0);
+    },
+  );
 
   test('a campaign whose client does not compile says so once, does not pass, and is not merged with one that has it', async () => {
     appendFileSync(join(checkout, 'client/v3/kv.go'), '\nvar _ = notDeclared\n');
@@ -153,7 +157,7 @@ describe.runIf(go !== undefined && installed !== undefined)('the driver', () => 
     ]);
   });
 
-  test('replay does not take the recorded driver for a client that does not compile', async () => {
+  test.runIf(isFullSweep)('replay does not take the recorded driver for a client that does not compile', async () => {
     const {code, stderr} = await etcdsim('replay', '../through-1/run.json', '--binary', 'bin');
     expect([code, stderr]).toEqual([
       2,

@@ -1,8 +1,10 @@
 // Experiments on a real binary, in which a lock has been removed: from the campaign to the bug report.
+
 import {chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
 import {findCurrentBinaries} from '../../base/testing/outside.ts';
+import {isFullSweep} from '../../base/testing/sample.ts';
 import {withoutCalls} from '../../sim/linux/testing/changed-program.ts';
 import {newFolder, startEtcdsim} from '../testing/campaigns.ts';
 
@@ -35,7 +37,7 @@ test.each([
   expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
 });
 
-test.runIf(current.size > 0)(
+test.runIf(isFullSweep && current.size > 0)(
   'a missing lock is found by a hold, replays, and has a page and a bug report',
   async () => {
     // With a diff, the first part holds at the line that has lost its lock. Without one, the whole search must be planned first.

@@ -1,9 +1,11 @@
 // Nights on real binaries with one state. 3.4.23 does not deliver a compacted deletion (#18089), and 3.5.16 does.
+
 import {spawnSync} from 'node:child_process';
 import {appendFileSync, cpSync, existsSync, readFileSync, renameSync, rmSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {describe, expect, onTestFinished, test} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
+import {isFullSweep} from '../../base/testing/sample.ts';
 import {newFolder} from '../testing/campaigns.ts';
 import {COMPACTED_DELETION} from '../testing/compacted-deletion.ts';
 
@@ -46,9 +48,11 @@ describe.runIf(!Object.values(folders).includes(undefined))('a night on a binary
     expect(night('bad', ...JUDGED, '--id', 'second')).toMatchObject(red);
     expect(readFileSync(join(cwd, 'etcdsim-campaign/junit.xml'), 'utf8')).toContain('<failure');
     // The same night again, and then the next one, whose baseline has the bug too.
-    expect(night('bad', ...JUDGED, '--id', 'second')).toMatchObject(red);
-    expect(night('bad2', ...JUDGED)).toMatchObject(red);
-    expect(night('bad2', '--fail-on', 'new').status).toBe(0);
+    if (isFullSweep) {
+      expect(night('bad', ...JUDGED, '--id', 'second')).toMatchObject(red);
+      expect(night('bad2', ...JUDGED)).toMatchObject(red);
+      expect(night('bad2', '--fail-on', 'new').status).toBe(0);
+    }
     const [{name}] = JSON.parse(readFileSync(join(cwd, '.etcdsim/state.json'), 'utf8')).causes;
     writeFileSync(join(cwd, 'accept.txt'), `${name}\n`);
     expect(night('bad2', ...JUDGED, '--accept', 'accept.txt').status).toBe(0);
@@ -56,7 +60,7 @@ describe.runIf(!Object.values(folders).includes(undefined))('a night on a binary
     expect(night('good2', ...JUDGED)).toMatchObject(result(0, /^PASSED {2}no regression.*\n\n {2}RESOLVED/m));
   });
 
-  test('tells an old bug from a regression that shows late, also in shards', () => {
+  test.runIf(isFullSweep)('tells an old bug from a regression that shows late, also in shards', () => {
     const {cwd, etcdsim, night} = newNights();
     const quiet = (build) =>
       etcdsim('campaign', 'healthy', '--binary', folders[build], '--seeds', '1', '--for', '1s', '--jobs', '1').status;
@@ -77,7 +81,7 @@ describe.runIf(!Object.values(folders).includes(undefined))('a night on a binary
     expect(regression).toMatchObject({first: builds[1].build, without: builds[2].build});
   });
 
-  test('is undecided while the earlier build is missing, also if both have one id', () => {
+  test.runIf(isFullSweep)('is undecided while the earlier build is missing, also if both have one id', () => {
     const {cwd, night} = newNights();
     night('good', '--id', 'same');
     renameSync(join(cwd, '.etcdsim/builds'), join(cwd, 'lost'));
@@ -86,7 +90,7 @@ describe.runIf(!Object.values(folders).includes(undefined))('a night on a binary
     expect(night('bad', ...JUDGED)).toMatchObject(result(1, /^FAILED {2}1 regression/m));
   });
 
-  test('executes no build of a folder that merely lies there', () => {
+  test.runIf(isFullSweep)('executes no build of a folder that merely lies there', () => {
     const {night} = newNights();
     night('good');
     const {status, stdout} = night('bad');

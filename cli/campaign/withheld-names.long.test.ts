@@ -1,8 +1,10 @@
 // Some of our cases are named after advisories, so a public job must not say which test a withheld run was.
+
 import {readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {generateIdentity} from 'age-encryption';
 import {expect, onTestFinished, test} from 'vitest';
+import {isFullSweep} from '../../base/testing/sample.ts';
 import {shippedCaseFiles} from '../../runs/shipped-cases.ts';
 import {newFolder, resultsIn, start, startEtcdsim} from '../testing/campaigns.ts';
 
@@ -42,13 +44,26 @@ test('with a secret, nothing names the cases that have failed, and their names a
   expect(readdirSync(join(cwd, 'merged/runs'))).toEqual(CASES.map((_, at) => `withheld-${at}`));
 });
 
-test('without a secret, the merge has a command that repeats all shards, and shows the cause', async () => {
-  const {cwd, env, etcdsim} = publicJob();
-  const words = [...CAMPAIGN, 'CVE-2026-33343', '--seeds', '1..2', '--state', 'state'];
-  for (const index of [1, 2]) await etcdsim(...words, '--shard', `${index}/2`, '--out', `shard-${index}`);
-  const merge = await etcdsim('campaign', 'merge', 'shard-1', 'shard-2', '--state', 'merged', '--out', 'out', '--json');
-  const [{command, scenarios, runs}] = JSON.parse(merge.stdout).causes;
-  expect([merge.code, scenarios, runs]).toEqual([1, [{scenario: '(withheld)', runCount: 2}], []]);
-  const again = await start('sh', ['-c', `${command} --out again --json`], cwd, env).end();
-  expect(JSON.parse(again.stdout).causes).toMatchObject([{name: 'CVE-2026-33343', scenarios: [{runCount: 2}]}]);
-});
+test.runIf(isFullSweep)(
+  'without a secret, the merge has a command that repeats all shards, and shows the cause',
+  async () => {
+    const {cwd, env, etcdsim} = publicJob();
+    const words = [...CAMPAIGN, 'CVE-2026-33343', '--seeds', '1..2', '--state', 'state'];
+    for (const index of [1, 2]) await etcdsim(...words, '--shard', `${index}/2`, '--out', `shard-${index}`);
+    const merge = await etcdsim(
+      'campaign',
+      'merge',
+      'shard-1',
+      'shard-2',
+      '--state',
+      'merged',
+      '--out',
+      'out',
+      '--json',
+    );
+    const [{command, scenarios, runs}] = JSON.parse(merge.stdout).causes;
+    expect([merge.code, scenarios, runs]).toEqual([1, [{scenario: '(withheld)', runCount: 2}], []]);
+    const again = await start('sh', ['-c', `${command} --out again --json`], cwd, env).end();
+    expect(JSON.parse(again.stdout).causes).toMatchObject([{name: 'CVE-2026-33343', scenarios: [{runCount: 2}]}]);
+  },
+);

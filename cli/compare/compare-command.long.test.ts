@@ -1,5 +1,6 @@
 import {describe, expect, test, vi} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
+import {sampled} from '../../base/testing/sample.ts';
 import {programName} from '../program-name.ts';
 import {type CompareGiven, compareCommand} from './compare-command.ts';
 
@@ -52,8 +53,8 @@ test('--rules --json has every rule that the text has, and no other', async () =
   expect(reasons.length).toBe(paper.split('\n').length - 3);
 });
 
-describe.each([...findRealBinaries()])('etcd %s', (_release, path) => {
-  test.each(['1', '3'])('%s member(s): equal, and the table says so', async (members) => {
+describe.each(sampled([...findRealBinaries()], 1))('etcd %s', (_release, path) => {
+  test.each(sampled(['1', '3'], 1))('%s member(s): equal, and the table says so', async (members) => {
     const {code, text} = await outputOf({realTime: path, members, seed: '12', ops: '150', shrink: false});
     expect(text).toContain('no difference');
     expect(code).toBe(0);

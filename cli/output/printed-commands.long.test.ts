@@ -1,4 +1,5 @@
 // Commands that are printed to be pasted work as printed: in the folder where they were printed, in a checkout and with a package.
+
 import {spawnSync} from 'node:child_process';
 import {
   cpSync,
@@ -13,6 +14,7 @@ import {
 import {tmpdir} from 'node:os';
 import {delimiter, dirname, join} from 'node:path';
 import {beforeAll, describe, expect, test} from 'vitest';
+import {isFullSweep} from '../../base/testing/sample.ts';
 import {seedThatFinds} from '../../scenarios/testing/plans.ts';
 import {nameIn, withProgramName} from '../program-name.ts';
 import {SHORT_OPTIONS, SHORT_PLAN, seedOfShortOptions, seedOfShortPlan} from '../testing/stale-read.ts';
@@ -84,20 +86,23 @@ describe('in a checkout', () => {
   });
 });
 
-test('npm start finds the bug of the README, and then prints commands for the release of the user', () => {
-  const cwd = join(folder, 'start');
-  mkdirSync(cwd);
-  const {status, stdout} = sh(`${PROGRAM} demo`, {cwd});
-  expect([status, stdout]).toEqual([0, expect.stringMatching(/Known bug: etcd #14370.*\nProof: [\s\S]*Now try/)]);
-  const [replay = '', _original, ...next] = printedCommands(stdout, PROGRAM);
-  expect(sh(replay, {cwd}).status).toBe(1);
-  const small = next.map((line) =>
-    line
-      .replace(/--seeds \S+/, '--seed 1 --for 5s')
-      .replace(/ upgrade .*/, '$& --members 1 --cluster-history fresh --use plain --was none'),
-  );
-  expect(small.map((line) => sh(line, {cwd}).status)).toEqual([0, 0]);
-});
+test.runIf(isFullSweep)(
+  'npm start finds the bug of the README, and then prints commands for the release of the user',
+  () => {
+    const cwd = join(folder, 'start');
+    mkdirSync(cwd);
+    const {status, stdout} = sh(`${PROGRAM} demo`, {cwd});
+    expect([status, stdout]).toEqual([0, expect.stringMatching(/Known bug: etcd #14370.*\nProof: [\s\S]*Now try/)]);
+    const [replay = '', _original, ...next] = printedCommands(stdout, PROGRAM);
+    expect(sh(replay, {cwd}).status).toBe(1);
+    const small = next.map((line) =>
+      line
+        .replace(/--seeds \S+/, '--seed 1 --for 5s')
+        .replace(/ upgrade .*/, '$& --members 1 --cluster-history fresh --use plain --was none'),
+    );
+    expect(small.map((line) => sh(line, {cwd}).status)).toEqual([0, 0]);
+  },
+);
 
 describe('with an installed package', () => {
   const user = join(folder, 'user');

@@ -1,8 +1,10 @@
 // Failed runs are explained by `run` and `explain`, with files that work; what cannot be explained gets one line.
+
 import {existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
+import {isFullSweep} from '../../base/testing/sample.ts';
 import {LAGGING_FOLLOWERS, planText} from '../../scenarios/testing/plans.ts';
 import {etcdsim} from '../testing/stored.ts';
 
@@ -36,7 +38,7 @@ test('a failed run: cause, events, page, and a small case that fails again', asy
   expect([refused.status, refused.stderr]).toEqual([2, expect.stringContaining('there is no failure to explain')]);
 });
 
-test('two failed runs with one cause are one group in all outputs', async () => {
+test.runIf(isFullSweep)('two failed runs with one cause are one group in all outputs', async () => {
   const {status, stdout} = await etcdsim(...DEFECT, '--seeds', '12..13', '--junit', 'j.xml', '--out', 'many');
   expect(status).toBe(1);
   expect(stdout).toContain('FAILED  1 cause in 2 of 2 runs\n');

@@ -1,9 +1,11 @@
 // A record from somebody else executes nothing that this user has not named.
+
 import {spawnSync} from 'node:child_process';
 import {cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
+import {isFullSweep} from '../../base/testing/sample.ts';
 import {supervisedOutput} from '../../cluster/engines/binary/build-file.ts';
 import {newFolder} from '../testing/campaigns.ts';
 
@@ -41,7 +43,7 @@ describe.runIf(real !== undefined)('the record of a binary and a program', () =>
     expect(as('reader', 'check', record).status).toBe(1);
   });
 
-  test('a reader names each file once', () => {
+  test.runIf(isFullSweep)('a reader names each file once', () => {
     expect(as('careful', 'replay', record, '--binary', 'bin').stderr).toContain('this run needs the program');
     expect(as('careful', 'replay', record, '--binary', 'bin/etcdctl').stdout).toContain('as recorded');
     expect(as('careful', 'replay', record).stdout).toContain('as recorded');

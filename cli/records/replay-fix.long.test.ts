@@ -1,9 +1,11 @@
 // From a failure of a real binary to its fix: 3.4.23 does not deliver a compacted deletion (#18089), and 3.5.16 does.
+
 import {spawnSync} from 'node:child_process';
 import {appendFileSync, cpSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {delimiter, join} from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {findJq, findRealBinaries} from '../../base/testing/outside.ts';
+import {sampled} from '../../base/testing/sample.ts';
 import {newFolder} from '../testing/campaigns.ts';
 import {COMPACTED_DELETION as PLAN} from '../testing/compacted-deletion.ts';
 import {etcdsim} from '../testing/stored.ts';
@@ -31,7 +33,7 @@ describe.runIf(broken !== undefined && fixed !== undefined)('a failure of a bina
       expect(explained.stdout).toContain(part);
   });
 
-  test.each([SMALL, 'out/mine-1/run.json'])('is fixed in the later release, by %s', async (path) => {
+  test.each(sampled([SMALL, 'out/mine-1/run.json'], 1))('is fixed in the later release, by %s', async (path) => {
     const {status, stdout} = await etcdsim('replay', path, '--binary', fixed);
     expect([status, stdout]).toEqual([
       0,

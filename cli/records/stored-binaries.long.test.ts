@@ -1,9 +1,11 @@
 // What the releases from 0.3.0 on stored about runs on a binary, Debian's 3.3.25 or a build of 3.7.5, opens whole and replays.
+
 import {execFileSync} from 'node:child_process';
 import {appendFileSync, cpSync, readdirSync, readFileSync, symlinkSync, writeFileSync} from 'node:fs';
 import {delimiter, join} from 'node:path';
 import {afterEach, beforeEach, describe, expect, test, vi} from 'vitest';
 import {findCurrentBinaries, findRealBinaries} from '../../base/testing/outside.ts';
+import {isFullSweep} from '../../base/testing/sample.ts';
 import {BINARIES_VARIABLE, sha256Of} from '../../cluster/engines/binary/build-file.ts';
 import {readFound} from '../../runs/causes/found.ts';
 import {readManifest} from '../../runs/output/manifest.ts';
@@ -95,7 +97,7 @@ function isRecordedBuild(): boolean {
   return false;
 }
 
-test.runIf(isRecordedBuild())(
+test.runIf(isFullSweep && isRecordedBuild())(
   'the experiment of 0.5.0 has its digests, from its record and from its plan',
   async () => {
     const at = unpackStored();

@@ -1,7 +1,9 @@
 // What 0.8.0 stored about a Go client, a proxy, TLS and leaks opens whole without its binaries.
+
 import {readdirSync, readFileSync} from 'node:fs';
 import {expect, test} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
+import {sampled} from '../../base/testing/sample.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import {readFound} from '../../runs/causes/found.ts';
 import {readManifest} from '../../runs/output/manifest.ts';
@@ -60,7 +62,7 @@ test.each([
 });
 
 // The leak is a race during the examination, which is no part of the digest. So a replay may need another seed for it.
-test.runIf(binary !== undefined).each(['leak-run.json', 'leak-small.json'])(
+test.runIf(binary !== undefined).each(sampled(['leak-run.json', 'leak-small.json'], 1))(
   'the seed of %s gives its digest, and a replay its leak',
   async (name) => {
     const at = unpackStored();

@@ -35,7 +35,7 @@ test.each(
   expect([status, verdict, repeated === undefined]).toEqual([1, 'violation', digest === jsonIn(at(name)).digest]);
 });
 
-test('a failure that its seed has lost is found with another one, by every command', async () => {
+test.runIf(isFullSweep)('a failure that its seed has lost is found with another one, by every command', async () => {
   const at = unpackStored();
   const stored = at('format-1/failing-run-passes-now.json');
   const replay = await etcdsim('replay', stored, '--json');

@@ -8,6 +8,7 @@ import {promisify} from 'node:util';
 import {gunzipSync} from 'node:zlib';
 import {expect, test, vi} from 'vitest';
 import {findCurrentBinaries, findRealBinaries} from '../../base/testing/outside.ts';
+import {sampled} from '../../base/testing/sample.ts';
 import {childEnvironment} from '../../cluster/engines/real/direct.ts';
 import {reservePorts} from '../../cluster/engines/real/free-ports.ts';
 import {plainFlags, startEtcd} from '../../cluster/engines/real/start-etcd.ts';
@@ -24,7 +25,7 @@ const SAVED_BY_0_7 = gunzipSync(
 const RELEASES = [...findRealBinaries(), ...findCurrentBinaries()].filter(([release]) => /^3\.[4-7]\./.test(release));
 
 // The members share nothing, and most of the time is spent waiting for them.
-test.concurrent.for(RELEASES)(
+test.concurrent.for(sampled(RELEASES, 1))(
   'on %s, only a write makes the data newer, and deleted and saved keys come back',
   async ([release, binaries], {onTestFinished}) => {
     const folder = temporaryFolder();

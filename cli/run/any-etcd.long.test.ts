@@ -1,9 +1,11 @@
 // Binaries that are in no table run as what they are, and a problem of the set-up is no verdict about etcd.
+
 import {spawnSync} from 'node:child_process';
 import {copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {afterAll, describe, expect, test} from 'vitest';
 import {findCurrentBinaries, findUnlistedBinary} from '../../base/testing/outside.ts';
+import {isFullSweep, sampled} from '../../base/testing/sample.ts';
 import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
 import {onBuilds, overridesFor} from '../../history/engine.ts';
 import {replayEarlier} from '../../runs/state/replay.ts';
@@ -142,10 +144,15 @@ describe.runIf(current !== undefined)('a campaign whose builds cannot start ever
     expect(all.stdout).toMatch(/^NOT ENOUGH .*not tested: .*disaster-recovery/ms);
   });
 
-  test.each([
-    ['crashes in its start', 'etcdserver.NewServer', CRASH],
-    ['crashes before it prints its version', 'etcdmain.Main', CRASH],
-  ])('a new build that %s is a regression', (_, name, code) => {
+  test.each(
+    sampled(
+      [
+        ['crashes in its start', 'etcdserver.NewServer', CRASH],
+        ['crashes before it prints its version', 'etcdmain.Main', CRASH],
+      ],
+      1,
+    ),
+  )('a new build that %s is a regression', (_, name, code) => {
     const folder = broken(`${name}-${code[0]}`, name, code);
     const limits = ['--stop-after', '1', '--time', '10m'];
     const {status, stdout} = campaign(
@@ -161,7 +168,7 @@ describe.runIf(current !== undefined)('a campaign whose builds cannot start ever
     expect([status, stdout]).toEqual([1, expect.stringMatching(/^FAILED {2}1 new cause/m)]);
   });
 
-  test('a hang at the start is a difference that a baseline can decide', () => {
+  test.runIf(isFullSweep)('a hang at the start is a difference that a baseline can decide', () => {
     const folder = broken('hangs', 'etcdserver.NewServer', LOOP);
     const counted = ['--fail-on', 'difference=start', '--no-explain', '--out', 'hang-out'];
     const {status, stdout} = etcdsim('run', 'healthy', ...SHORT, '--seed', '1', '--binary', folder, ...counted);

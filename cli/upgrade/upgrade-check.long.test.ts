@@ -1,4 +1,5 @@
 // `etcdsim upgrade --rehearse` with the user's data: real servers on copies, in a network namespace.
+
 import {spawn} from 'node:child_process';
 import {createHash} from 'node:crypto';
 import {once} from 'node:events';
@@ -7,6 +8,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, beforeAll, describe, expect, test, vi} from 'vitest';
 import {findRealBinaries, hasNamespaces} from '../../base/testing/outside.ts';
+import {isFullSweep, sampled} from '../../base/testing/sample.ts';
 import type {UpgradeAnswer} from '../../commands/upgrade/answer.ts';
 import {listener, liveMember, PROGRAM, upgradeProcess} from '../testing/live-member.ts';
 import {checkLines} from './upgrade-check.ts';
@@ -74,10 +76,15 @@ describe.skipIf(old === '' || next === '')('a member of 3.4.23 with users, TLS a
     expect(originals()).toEqual(before);
   });
 
-  test.skipIf(!isIsolated).each([
-    ['copies', () => args()],
-    ['a new cluster', () => [...args().toSpliced(4, 4), ...SMALL]],
-  ])('--cost measures both releases on %s', async (_, given) => {
+  test.skipIf(!isIsolated).each(
+    sampled(
+      [
+        ['copies', () => args()],
+        ['a new cluster', () => [...args().toSpliced(4, 4), ...SMALL]],
+      ],
+      1,
+    ),
+  )('--cost measures both releases on %s', async (_, given) => {
     const before = originals();
     const {status, stdout, stderr} = await upgradeProcess([...given(), '--cost', '1000', '--json']);
     // The directory has a learner.
@@ -91,28 +98,31 @@ describe.skipIf(old === '' || next === '')('a member of 3.4.23 with users, TLS a
     expect(originals()).toEqual(before);
   });
 
-  test.skipIf(!isIsolated)('finds a failure that a start on the present release would hide', async () => {
-    const dataDir = 'for a; do case $a in --data-dir=*) d=${a#*=};; esac; done';
-    const repairing = script('old', `${dataDir}; [ -z "$d" ] || : > "$d.repaired"; exec ${old}/etcd "$@"`);
-    const panics = `[ -z "$d" ] || [ -e "$d.repaired" ] || { echo 'panic: not repaired'; exit 2; }`;
-    const demanding = script('new', `${dataDir}; ${panics}; exec ${next}/etcd "$@"`);
-    const {members, facts} =
-      (await readGivenData(
-        {dataDir: at('one'), walDir: at('wal')},
-        {from: '3.4.23', next: [], configuredWalDirs: []},
-      )) ?? {};
-    const route = [{release: '3.4.23'}, {release: '3.5.16'}];
-    // An address of another machine, too.
-    const addresses = {
-      peerUrls: ['https://one.invalid:2380', 'https://192.0.2.7:2380'],
-      clientUrls: ['https://one.invalid:2379'],
-    };
-    const upgrade = {route, by: 'in-place', flags: {}, facts, data: members?.map((one) => ({...one, addresses}))};
-    const answer = {upgrade, safety: 'no-problem-found', problems: []} as unknown as UpgradeAnswer;
-    const {lines, isAsSimulated} = await checkLines(answer, {'3.4.23': repairing, '3.5.16': demanding});
-    expect(lines[1]).toContain('one on 3.5.16 exits with "not repaired"   <- the simulation says otherwise');
-    expect(isAsSimulated).toBe(false);
-  });
+  test.runIf(isFullSweep).skipIf(!isIsolated)(
+    'finds a failure that a start on the present release would hide',
+    async () => {
+      const dataDir = 'for a; do case $a in --data-dir=*) d=${a#*=};; esac; done';
+      const repairing = script('old', `${dataDir}; [ -z "$d" ] || : > "$d.repaired"; exec ${old}/etcd "$@"`);
+      const panics = `[ -z "$d" ] || [ -e "$d.repaired" ] || { echo 'panic: not repaired'; exit 2; }`;
+      const demanding = script('new', `${dataDir}; ${panics}; exec ${next}/etcd "$@"`);
+      const {members, facts} =
+        (await readGivenData(
+          {dataDir: at('one'), walDir: at('wal')},
+          {from: '3.4.23', next: [], configuredWalDirs: []},
+        )) ?? {};
+      const route = [{release: '3.4.23'}, {release: '3.5.16'}];
+      // An address of another machine, too.
+      const addresses = {
+        peerUrls: ['https://one.invalid:2380', 'https://192.0.2.7:2380'],
+        clientUrls: ['https://one.invalid:2379'],
+      };
+      const upgrade = {route, by: 'in-place', flags: {}, facts, data: members?.map((one) => ({...one, addresses}))};
+      const answer = {upgrade, safety: 'no-problem-found', problems: []} as unknown as UpgradeAnswer;
+      const {lines, isAsSimulated} = await checkLines(answer, {'3.4.23': repairing, '3.5.16': demanding});
+      expect(lines[1]).toContain('one on 3.5.16 exits with "not repaired"   <- the simulation says otherwise');
+      expect(isAsSimulated).toBe(false);
+    },
+  );
 
   test.skipIf(!isIsolated)('after SIGKILL, members end and copies are removed', async () => {
     const child = spawn(PROGRAM, ['upgrade', ...args()], {env: {...process.env, TMPDIR: at('tmp')}, stdio: 'ignore'});

@@ -6,6 +6,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
 import {findRealBinaries, findShared} from '../../base/testing/outside.ts';
+import {isFullSweep} from '../../base/testing/sample.ts';
 import {writeDataFiles} from '../../deployment/files/data-dir-files.ts';
 import {runCase} from '../../library/run/simulate.ts';
 import {NEWEST_35, NEWEST_36, NEWEST_37} from '../../server-core/release/testing/newest.ts';
@@ -89,7 +90,7 @@ test('a learner is a state, and so is a member that does not start on its presen
   });
 });
 
-test.runIf(REAL.has('3.4.23') && REAL.has('3.5.16'))(
+test.runIf(isFullSweep && REAL.has('3.4.23') && REAL.has('3.5.16'))(
   'users and a full database do not stop the runs, and an alarm needs none',
   async () => {
     const etcd = binaries('3.4.23', '3.5.16');
@@ -124,47 +125,53 @@ test.runIf(REAL.has('3.4.23') && REAL.has('3.5.16'))(
   },
 );
 
-test.runIf(REAL.has('3.3.25') && REAL.has('3.4.23'))('keys of the v2 API need --enable-v2 from 3.4 on', async () => {
-  const path = '/v2/keys/coreos.com/network/config';
-  await make({members: 1, etcd: binaries('3.3.25', '3.4.23')}, async ({cluster, client}) => {
-    const [member] = cluster.members;
-    await client.put('a', '1');
-    await member.http(path, {method: 'PUT', body: 'value=1'});
-    await save(member, 'v2');
-    await member.start({release: '3.4.23'});
-    expect((await member.http(path)).status).toBe(404);
-    await member.restart({flags: {'enable-v2': true}});
-    expect((await member.http(path)).status).toBe(200);
-  });
-  const {status, stdout} = await run('3.3.25', '3.4.23', ['v2'], '--steps');
-  expect(status).toBe(1);
-  expect(stdout).toMatch(/^NOT SAFE\. Add --enable-v2=true before a member starts with 3\.4\.23/);
-  expect((await ask('3.3.25', '3.4.23', ['v2'], '--flags', '--enable-v2=true')).safety).toBe('no-problem-found');
-  expect((await ask('3.3.25', NEWEST_36, ['v2'])).recommended).toMatchObject([
-    {release: '3.3.25'},
-    {servesV2: true},
-    {servesV2: true, emptiesV2: true},
-    {release: NEWEST_36},
-  ]);
-});
+test.runIf(isFullSweep && REAL.has('3.3.25') && REAL.has('3.4.23'))(
+  'keys of the v2 API need --enable-v2 from 3.4 on',
+  async () => {
+    const path = '/v2/keys/coreos.com/network/config';
+    await make({members: 1, etcd: binaries('3.3.25', '3.4.23')}, async ({cluster, client}) => {
+      const [member] = cluster.members;
+      await client.put('a', '1');
+      await member.http(path, {method: 'PUT', body: 'value=1'});
+      await save(member, 'v2');
+      await member.start({release: '3.4.23'});
+      expect((await member.http(path)).status).toBe(404);
+      await member.restart({flags: {'enable-v2': true}});
+      expect((await member.http(path)).status).toBe(200);
+    });
+    const {status, stdout} = await run('3.3.25', '3.4.23', ['v2'], '--steps');
+    expect(status).toBe(1);
+    expect(stdout).toMatch(/^NOT SAFE\. Add --enable-v2=true before a member starts with 3\.4\.23/);
+    expect((await ask('3.3.25', '3.4.23', ['v2'], '--flags', '--enable-v2=true')).safety).toBe('no-problem-found');
+    expect((await ask('3.3.25', NEWEST_36, ['v2'])).recommended).toMatchObject([
+      {release: '3.3.25'},
+      {servesV2: true},
+      {servesV2: true, emptiesV2: true},
+      {release: NEWEST_36},
+    ]);
+  },
+);
 
-test.runIf(KUBEADM !== undefined)('kubeadm: stale learners, a removed flag and old entries, in one plan', async () => {
-  expect(spawnSync('tar', ['-xzf', KUBEADM, '-C', folder, '--wildcards', '*young/*']).status).toBe(0);
-  const dirs = ['young/cp1', 'young/cp2', 'young/cp3'];
-  const flags = '--snapshot-count=10000 --experimental-initial-corrupt-check=true';
-  const {problems, recommended} = await ask('3.5.16', '3.7.3', dirs, '--flags', flags);
-  expect(problems.map(({flags, cause}) => flags?.release ?? cause.ids[0])).toEqual([
-    '3.7.3',
-    '19557',
-    'v2-entries-in-3.7',
-  ]);
-  expect(recommended).toMatchObject([
-    {release: '3.5.16'},
-    {release: NEWEST_35},
-    {release: NEWEST_36},
-    {release: NEWEST_37},
-  ]);
-});
+test.runIf(isFullSweep && KUBEADM !== undefined)(
+  'kubeadm: stale learners, a removed flag and old entries, in one plan',
+  async () => {
+    expect(spawnSync('tar', ['-xzf', KUBEADM, '-C', folder, '--wildcards', '*young/*']).status).toBe(0);
+    const dirs = ['young/cp1', 'young/cp2', 'young/cp3'];
+    const flags = '--snapshot-count=10000 --experimental-initial-corrupt-check=true';
+    const {problems, recommended} = await ask('3.5.16', '3.7.3', dirs, '--flags', flags);
+    expect(problems.map(({flags, cause}) => flags?.release ?? cause.ids[0])).toEqual([
+      '3.7.3',
+      '19557',
+      'v2-entries-in-3.7',
+    ]);
+    expect(recommended).toMatchObject([
+      {release: '3.5.16'},
+      {release: NEWEST_35},
+      {release: NEWEST_36},
+      {release: NEWEST_37},
+    ]);
+  },
+);
 
 // Real 3.6.14 serves after this upgrade.
 test.runIf(KUBEADM !== undefined)(

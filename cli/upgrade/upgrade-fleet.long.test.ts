@@ -235,30 +235,34 @@ test.runIf(isFullSweep)(
   300_000,
 );
 
-test('each member is judged with its own settings, in any order of the files', () => {
-  const answerFor = (...settings) => {
-    const files = settings.flatMap((text, at) => {
-      writeFileSync(join(cwd, `m${at}.yml`), `name: m${at}\ndata-dir: /d\n${text}\n`);
-      return ['--config', `m${at}.yml`];
-    });
-    const {gate, runCount} = JSON.parse(
-      run([...files, '--from', '3.5.33', '--to', '3.6', '--members', '1', '--json']).stdout,
-    );
-    return {
-      names: gate.items
-        .filter(({fails}) => fails)
-        .map(({name}) => name)
-        .sort(),
-      runCount,
+test.runIf(isFullSweep)(
+  'each member is judged with its own settings, in any order of the files',
+  () => {
+    const answerFor = (...settings) => {
+      const files = settings.flatMap((text, at) => {
+        writeFileSync(join(cwd, `m${at}.yml`), `name: m${at}\ndata-dir: /d\n${text}\n`);
+        return ['--config', `m${at}.yml`];
+      });
+      const {gate, runCount} = JSON.parse(
+        run([...files, '--from', '3.5.33', '--to', '3.6', '--members', '1', '--json']).stdout,
+      );
+      return {
+        names: gate.items
+          .filter(({fails}) => fails)
+          .map(({name}) => name)
+          .sort(),
+        runCount,
+      };
     };
-  };
-  const [on, off] = ['enable-v2: true', 'enable-v2: false'];
-  expect(answerFor(off, off, on).names).toContain('v2-api-in-3.6');
-  expect(answerFor(off, off, on)).toEqual(answerFor(on, off, off));
-  expect(answerFor('pre-vote: true', 'pre-vote: false').runCount).toBeGreaterThan(
-    answerFor('pre-vote: true', 'pre-vote: true').runCount,
-  );
-}, 300_000);
+    const [on, off] = ['enable-v2: true', 'enable-v2: false'];
+    expect(answerFor(off, off, on).names).toContain('v2-api-in-3.6');
+    expect(answerFor(off, off, on)).toEqual(answerFor(on, off, off));
+    expect(answerFor('pre-vote: true', 'pre-vote: false').runCount).toBeGreaterThan(
+      answerFor('pre-vote: true', 'pre-vote: true').runCount,
+    );
+  },
+  300_000,
+);
 
 test.each(sampled(['0.8.0', '0.9.0'], 1))(
   'the gate of %s gives the same table, and its page has all its warnings',

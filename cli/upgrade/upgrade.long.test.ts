@@ -6,6 +6,7 @@ import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
 import {expect, test} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
+import {isFullSweep} from '../../base/testing/sample.ts';
 import type {UpgradeAnswer} from '../../commands/upgrade/answer.ts';
 import type {Context} from '../../library/run/simulate.ts';
 import {runCase} from '../../library/run/simulate.ts';
@@ -75,7 +76,7 @@ test('--rehearse expects nothing to pass if a problem remains on every route', a
 
 const REAL = findRealBinaries().get('3.5.16');
 
-test.runIf(REAL !== undefined)(
+test.runIf(isFullSweep && REAL !== undefined)(
   'data directories of real members that joined as learners: 3.6 does not start on them (#19557)',
   async () => {
     const folder = mkdtempSync(join(tmpdir(), 'etcdsim-'));
@@ -117,7 +118,7 @@ test('each --data-dir counts, and only a release that was not given is assumed',
   expect(given.stdout).not.toContain('Assumed');
 });
 
-test('the script is written into none of several directories', () => {
+test.runIf(isFullSweep)('the script is written into none of several directories', () => {
   const at = unpackStored();
   mkdirSync(at('data'));
   expect(spawnSync('tar', ['-xf', at('format-1/data-directories.tar'), '-C', at('data')]).status).toBe(0);
@@ -140,7 +141,7 @@ test('a release that the model does not know keeps its version, and is never gre
   expect(stdout).toContain('runs_release 3.7.99');
 });
 
-test('a known bug explains a problem on the way to an unknown release', () => {
+test.runIf(isFullSweep)('a known bug explains a problem on the way to an unknown release', () => {
   const args = ['--members', '3', '--cluster-history', 'promoted-learner', '--use', 'plain', '--was', 'none', '--json'];
   const {status, stdout} = upgrade('--from', '3.5.16', '--to', '3.6.99', ...args);
   expect(status).toBe(1);

@@ -1,4 +1,5 @@
 // `etcdsim run SCENARIO --real-time … --compare`: real and simulated members report the same after every step, and differences are found.
+
 import {execFile, spawn} from 'node:child_process';
 import {existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
@@ -6,6 +7,7 @@ import {join} from 'node:path';
 import {promisify} from 'node:util';
 import {afterAll, describe, expect, test, vi} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
+import {sampled} from '../../base/testing/sample.ts';
 import type {SeenStep} from '../../cluster/operator/look.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
 import {compareWorlds, differencesOf, type WorldComparison} from './compare-worlds.ts';
@@ -61,7 +63,7 @@ const isAlive = (pid: number): boolean => {
 };
 
 describe.concurrent('no process outlives the command', () => {
-  test.each(['SIGINT', 'SIGTERM'] as const)('ended by %s', async (signal) => {
+  test.each(sampled(['SIGINT', 'SIGTERM'] as const, 1))('ended by %s', async (signal) => {
     // Records its process id and its data directory, and keeps running: only the command can end it.
     const notes = join(folder, `notes-${signal}`);
     const path = join(folder, `etcd-${signal}`);
@@ -89,10 +91,15 @@ const real = findRealBinaries();
 // Real members mostly wait, so both comparisons run at once. Each is a process of its own, because a simulated run would block the
 // thread that relays the links of the other one's members.
 describe.runIf(real.size === 3).concurrent('real and simulated members', () => {
-  test.each([
-    ['rolling-upgrade', 1, ['3.3.25', '3.4.23', '3.5.16']],
-    ['grow-with-learners', 2, ['3.5.16']],
-  ] as const)('%s, seed %i, on %o: every step is equal', async (scenario, seed, releases) => {
+  test.each(
+    sampled(
+      [
+        ['rolling-upgrade', 1, ['3.3.25', '3.4.23', '3.5.16']],
+        ['grow-with-learners', 2, ['3.5.16']],
+      ] as const,
+      1,
+    ),
+  )('%s, seed %i, on %o: every step is equal', async (scenario, seed, releases) => {
     const binaries = releases.map((release) => ({path: `etcd:${release}`, value: real.get(release) ?? ''}));
     const whole = planOf(scenario, {seed, overrides: binaries});
     const plan = join(folder, `${scenario}.json`);

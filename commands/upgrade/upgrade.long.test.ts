@@ -217,13 +217,17 @@ test('a workaround does not change the past of the cluster', () => {
   expect(first?.route.map(({release}) => release)).toEqual(['3.4.23', '3.5.16', NEWEST_35, NEWEST_36]);
 });
 
-test('what clients do while members of both releases run matters only from now on (#11943)', async () => {
-  const allowed: Allowed = {...QUIET, members: ['3'], past: ['fresh'], use: ['users']};
-  const route = ['3.4.45', NEWEST_35, NEWEST_36].map((release) => ({release}));
-  const safetyFrom = async (now: string) =>
-    (await answerUpgrade({route, now, by: 'in-place', flags: {}}, {allowed, seeds: 1, onRun: () => undefined})).safety;
-  expect([await safetyFrom('3.4.45'), await safetyFrom(NEWEST_35)]).toEqual(['not-safe', 'no-problem-found']);
-});
+test.runIf(isFullSweep)(
+  'what clients do while members of both releases run matters only from now on (#11943)',
+  async () => {
+    const allowed: Allowed = {...QUIET, members: ['3'], past: ['fresh'], use: ['users']};
+    const route = ['3.4.45', NEWEST_35, NEWEST_36].map((release) => ({release}));
+    const safetyFrom = async (now: string) =>
+      (await answerUpgrade({route, now, by: 'in-place', flags: {}}, {allowed, seeds: 1, onRun: () => undefined}))
+        .safety;
+    expect([await safetyFrom('3.4.45'), await safetyFrom(NEWEST_35)]).toEqual(['not-safe', 'no-problem-found']);
+  },
+);
 
 test('the recommended route does not pass a release that a workaround avoids', () => {
   const [before, bad, good, after] = ['3.4.45', '3.5.2', NEWEST_35, NEWEST_36].map((release) => ({release}));

@@ -1,10 +1,12 @@
 // The rules for configurations on real binaries, and the diffs with the real `patch`.
+
 import {execFileSync} from 'node:child_process';
 import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {describe, expect, onTestFinished, test} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
+import {sampled} from '../../base/testing/sample.ts';
 import {changesOnRoute} from './on-route.ts';
 import {readConfigs} from './read-config.ts';
 import {readingOf} from './rules.ts';
@@ -12,7 +14,7 @@ import {realStart} from './testing/real-start.ts';
 import {configFor, RULE_TABLE} from './testing/rule-table.ts';
 import {SAMPLES} from './testing/samples.ts';
 
-describe.each([...findRealBinaries()])('etcd %s', (release, folder) => {
+describe.each(sampled([...findRealBinaries()], 1))('etcd %s', (release, folder) => {
   test.each(RULE_TABLE)('%j', async (given) => {
     const [remark] = readingOf(configFor(given).settings, release).remarks;
     const {starts, log} = await realStart(join(folder, 'etcd'), given);

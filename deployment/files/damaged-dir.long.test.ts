@@ -1,10 +1,12 @@
 // Damaged data directories: a real member and a simulated one do the same on them, and all commands say so.
+
 import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
 import {expect, onTestFinished, test, vi} from 'vitest';
 import {sizeWithoutZeros} from '../../base/byte-string.ts';
 import {findRealBinaries} from '../../base/testing/outside.ts';
+import {sampled} from '../../base/testing/sample.ts';
 import {dataDirImportCommand} from '../../cli/data-dir/data-dir-import.ts';
 import {dataDirInspectCommand} from '../../cli/data-dir/data-dir-inspect.ts';
 import {upgradeCommand} from '../../cli/upgrade/upgrade-command.ts';
@@ -121,7 +123,7 @@ const REAL = findRealBinaries();
 /** 3.3 reads a database only where it needs it. */
 const RELEASES = [...REAL.keys()].filter((release) => release !== '3.3.25');
 
-test.runIf(REAL.size > 0).each(RELEASES)('a real %s does what the simulation says', async (release) => {
+test.runIf(REAL.size > 0).each(sampled(RELEASES, 1))('a real %s does what the simulation says', async (release) => {
   const cluster = {
     members: 1,
     etcd: {[release]: `${REAL.get(release)}/etcd`},

@@ -1,9 +1,11 @@
 // The plans of public bugs on real releases. A bug that is open must show, and one that is fixed must not.
+
 import {spawnSync} from 'node:child_process';
 import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {describe, expect, onTestFinished, test} from 'vitest';
+import {isFullSweep} from '../../base/testing/sample.ts';
 import {findBuildWithDriver} from '../../cluster/engines/binary/driver/testing/with-driver.ts';
 import {buildOverride} from '../../history/overrides.ts';
 import {releasesIn} from '../../library/file/release-range.ts';
@@ -45,7 +47,7 @@ describe.skipIf(Object.values(builds).includes(undefined))('on a supported relea
     expect(publicBugOf({check: 'panic', rule: 'member-exited', message: '', error}, run)).toBe('18055');
   });
 
-  test('a campaign shows the number, and accepts the cause by it', () => {
+  test.runIf(isFullSweep)('a campaign shows the number, and accepts the cause by it', () => {
     const cwd = mkdtempSync(join(tmpdir(), 'public-bug-'));
     onTestFinished(() => rmSync(cwd, {recursive: true}));
     const campaign = (out, ...more) =>

@@ -2,6 +2,7 @@
 // The "failures" here are coincidences in runs of a correct etcd.
 
 import {expect, test} from 'vitest';
+import {isFullSweep} from '../../base/testing/sample.ts';
 import {StepRecording} from '../../cluster/evidence/step-recording.ts';
 import {MODEL} from '../../history/engine.ts';
 import {type Plan, parsePlan} from '../../scenarios/plan/plan.ts';
@@ -81,7 +82,7 @@ test('two requests that must overlap remain, and the list of actions has them on
   expect(lines.length).toBeLessThan(10);
 });
 
-test('a crash that must follow a response remains with that request', () => {
+test.runIf(isFullSweep)('a crash that must follow a response remains with that request', () => {
   const plan = planWith([PUT], [{kind: 'kill', atUs: 2_004_000, durationUs: 10_000, target: m1}]);
   const kills = ({timeline}) => timeline.flatMap(({kind, atUs}) => (kind === 'stop' ? [atUs] : []));
   const {plan: small} = shrunk(plan, trialFor(kills, 400));

@@ -1,7 +1,9 @@
 // Faults that a case causes: they hit whom they name, end when they should, and a replay repeats them.
+
 import assert from 'node:assert/strict';
 import {expect, test} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
+import {sampled} from '../../base/testing/sample.ts';
 import type {CaseBody, ClusterOptions} from '../api/case.ts';
 import {replayInputs} from '../journal/replay.ts';
 import {FAULT_KINDS, faultOf} from './faults.ts';
@@ -14,22 +16,25 @@ const worlds: readonly (readonly [string, ClusterOptions])[] = [
   ...binaries.map(([release, path]) => [`real ${release}`, {members: 3, etcd: {[release]: path}}] as const),
 ];
 
-test.each(worlds)('%s: a partitioned leader is replaced, and follows when the partition ends', async (_, options) => {
-  const {verdict, failure, evidence} = await runCase(options, async ({cluster, client}) => {
-    await client.put('a', '1');
-    const old = await cluster.leader();
-    const partition = await cluster.fault({kind: 'partition', on: old});
-    const next = await cluster.leader({not: old});
-    await next.client.put('a', '2');
-    await assert.rejects(cluster.client({members: [old], timeout: '2s'}).get('a'), {name: 'EtcdError'});
-    partition.stop();
-    assert.equal((await old.client.get('a')).kvs[0]?.value, '2');
-  });
-  expect([verdict, failure]).toEqual(['ok', undefined]);
-  const answered = evidence.operations.flatMap(({outcome}) => (outcome.kind === 'ok' ? outcome.response.member : []));
-  expect(answered.length).toBeGreaterThan(2);
-  for (const member of answered) expect(member).toMatch(/^m[123]$/);
-});
+test.each(sampled(worlds, 2))(
+  '%s: a partitioned leader is replaced, and follows when the partition ends',
+  async (_, options) => {
+    const {verdict, failure, evidence} = await runCase(options, async ({cluster, client}) => {
+      await client.put('a', '1');
+      const old = await cluster.leader();
+      const partition = await cluster.fault({kind: 'partition', on: old});
+      const next = await cluster.leader({not: old});
+      await next.client.put('a', '2');
+      await assert.rejects(cluster.client({members: [old], timeout: '2s'}).get('a'), {name: 'EtcdError'});
+      partition.stop();
+      assert.equal((await old.client.get('a')).kvs[0]?.value, '2');
+    });
+    expect([verdict, failure]).toEqual(['ok', undefined]);
+    const answered = evidence.operations.flatMap(({outcome}) => (outcome.kind === 'ok' ? outcome.response.member : []));
+    expect(answered.length).toBeGreaterThan(2);
+    for (const member of answered) expect(member).toMatch(/^m[123]$/);
+  },
+);
 
 const newest = worlds.filter((_, index) => index === 0 || index === worlds.length - 1);
 

@@ -1,7 +1,9 @@
 // What operators do to members, in both worlds: machine, name and data are three things, and each can be replaced without the others.
+
 import assert from 'node:assert/strict';
 import {describe, expect, test} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
+import {isFullSweep} from '../../base/testing/sample.ts';
 import {loadData} from '../file/load-case.ts';
 import {outcomeOf} from './outcome.ts';
 import type {ClusterOptions, Context} from './simulate.ts';
@@ -104,23 +106,26 @@ describe.each(worlds)('%s members', (_world, options) => {
     });
   });
 
-  test('the old data directory of a sole member is put back: later writes are lost, as the case says', async () => {
-    const putBack = async ({cluster, client}: Context, isExpected: boolean): Promise<void> => {
-      await client.put('a', '1');
-      for (const member of cluster.members) await member.stop();
-      const copies = await Promise.all(cluster.members.map((member) => member.copyData()));
-      await Promise.all(cluster.members.map((member) => member.start()));
-      await client.put('b', '2');
-      for (const member of cluster.members) await member.kill();
-      for (const [i, copy] of copies.entries()) await cluster.members[i]?.putData(copy);
-      if (isExpected) await cluster.expectLoss();
-      await Promise.all(cluster.members.map((member) => member.start()));
-      assert.deepEqual([(await client.get('a')).count, (await client.get('b')).count], [1, 0]);
-    };
-    await passes({members: 1}, (context) => putBack(context, true));
-    const {findings} = await runCase({...options, members: 1}, (context) => putBack(context, false));
-    expect(findings.length).toBeGreaterThan(0);
-  });
+  test.runIf(isFullSweep)(
+    'the old data directory of a sole member is put back: later writes are lost, as the case says',
+    async () => {
+      const putBack = async ({cluster, client}: Context, isExpected: boolean): Promise<void> => {
+        await client.put('a', '1');
+        for (const member of cluster.members) await member.stop();
+        const copies = await Promise.all(cluster.members.map((member) => member.copyData()));
+        await Promise.all(cluster.members.map((member) => member.start()));
+        await client.put('b', '2');
+        for (const member of cluster.members) await member.kill();
+        for (const [i, copy] of copies.entries()) await cluster.members[i]?.putData(copy);
+        if (isExpected) await cluster.expectLoss();
+        await Promise.all(cluster.members.map((member) => member.start()));
+        assert.deepEqual([(await client.get('a')).count, (await client.get('b')).count], [1, 0]);
+      };
+      await passes({members: 1}, (context) => putBack(context, true));
+      const {findings} = await runCase({...options, members: 1}, (context) => putBack(context, false));
+      expect(findings.length).toBeGreaterThan(0);
+    },
+  );
 
   test('another cluster has keys, faults and a leader of its own', async () => {
     await passes({members: 1}, async ({cluster, client}) => {
@@ -138,7 +143,7 @@ describe.each(worlds)('%s members', (_world, options) => {
     });
   });
 
-  test('an exit in another cluster is a finding, too', async () => {
+  test.runIf(isFullSweep)('an exit in another cluster is a finding, too', async () => {
     const {findings} = await runCase({...options, members: 1}, async ({cluster}) => {
       const other = await cluster.another({members: 1});
       await other.members[0].stop();
@@ -158,7 +163,7 @@ describe.each(worlds)('%s members', (_world, options) => {
     });
   });
 
-  test('the same as data', async () => {
+  test.runIf(isFullSweep)('the same as data', async () => {
     for (const one of loadData('operations.yaml', YAML)) {
       expect(outcomeOf(await runCase({...one.options, ...options}, one.run), {}).reason).toBe('');
     }

@@ -1,4 +1,5 @@
 // Scenarios run on real etcd binaries: the same phases, recorded and judged like a simulated run.
+
 import {spawn, spawnSync} from 'node:child_process';
 import {once} from 'node:events';
 import {mkdtempSync, rmSync} from 'node:fs';
@@ -8,6 +9,7 @@ import {fileURLToPath} from 'node:url';
 import {describe, expect, onTestFinished, test} from 'vitest';
 import {InputError} from '../../base/input-error.ts';
 import {findRealBinaries} from '../../base/testing/outside.ts';
+import {sampled} from '../../base/testing/sample.ts';
 import {decodeRunRecord, encodeRunRecord} from '../../history/record-text.ts';
 import {releasesOf} from '../../scenarios/plan/plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
@@ -65,10 +67,15 @@ describe('a plan for binaries', () => {
 const real = findRealBinaries();
 
 describe.runIf(real.size === 3)('real members', () => {
-  test.each([
-    ['healthy', ['3.3.25']],
-    ['rolling-upgrade', ['3.4.23', '3.5.16']],
-  ])('%s on %o is judged like a simulated run', async (scenario, releases) => {
+  test.each(
+    sampled(
+      [
+        ['rolling-upgrade', ['3.4.23', '3.5.16']],
+        ['healthy', ['3.3.25']],
+      ],
+      1,
+    ),
+  )('%s on %o is judged like a simulated run', async (scenario, releases) => {
     const binaries = Object.fromEntries(releases.map((release) => [release, real.get(release) ?? '']));
     const named = releases.map((release) => binary(release, ''));
     const few = [

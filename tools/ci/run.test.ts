@@ -79,7 +79,7 @@ test('without arguments, every listed stage runs, and everything is installed on
 });
 
 test('the first command that fails ends its stage, the other stages go on, and the end names each failure', () => {
-  const {status, stdout, outcomes, calls} = run([], '^npm start|^etcdsim known-bugs|fidelity.*--seeds 3');
+  const {status, stdout, outcomes, calls} = run([], '^npm start|^etcdsim known-bugs|fidelity.*--seeds 1');
   const failed = 'FAILED with exit code 7';
   expect([status, outcomes]).toEqual([1, {...PASSED, checks: failed, 'known-bugs': failed, fidelity: failed}]);
   expect(calls.filter((call) => /types|fidelity/.test(call))).toHaveLength(1);
@@ -149,4 +149,12 @@ test.each([
 test('--changed with an unknown branch runs no stage', () => {
   const stderr = expect.stringContaining('cannot tell what has changed');
   expect(runChanged('a.ts', 'nowhere')).toMatchObject({status: 2, stderr, calls: [NPM_CI]});
+});
+
+test('--release makes whole sweeps', () => {
+  const callsOf = (...args) =>
+    run([...args, 'known-bugs', 'outages']).calls.filter((call) => /verify|truth/.test(call));
+  const [short, whole] = [callsOf(), callsOf('--release')];
+  expect([short.length, whole.length]).toEqual([2, 3]);
+  expect([short, whole].map((calls) => calls.some((call) => call.includes('verify --all')))).toEqual([false, true]);
 });

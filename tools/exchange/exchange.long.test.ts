@@ -1,7 +1,9 @@
 // Exchanges with real etcd if its binaries are available, and the comparison itself on hand-written observations and on
 // simulated clusters.
+
 import {describe, expect, test} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
+import {sampled} from '../../base/testing/sample.ts';
 import {findEtcd} from '../../cluster/engines/binary/etcd-binary.ts';
 import {loadCodec} from '../../cluster/protocol/generator/codec.ts';
 import {startCompared} from '../../commands/fidelity/wire/compared-cluster.ts';
@@ -137,7 +139,7 @@ function withOtherValue(db: Buffer): Buffer {
 /** One member in both directions, with authentication enabled. */
 const SEED = 19;
 
-describe.each([...findRealBinaries()])('etcd %s', (release, path) => {
+describe.each(sampled([...findRealBinaries()], 1))('etcd %s', (release, path) => {
   test.each(DIRECTIONS)('%s: both serve the same data', async (direction) => {
     const etcd = await findEtcd(path, release);
     const result = await exchangeSeed({etcd, direction, seed: SEED});

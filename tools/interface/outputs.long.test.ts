@@ -1,5 +1,5 @@
-// Every JSON output still has the fields in released.txt. With real binaries, also those of `compare`, `--compare` and
-// `real`.
+// Every JSON output still has the fields in released.txt. With real binaries, also those of the
+// commands that need them.
 import {spawnSync} from 'node:child_process';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';

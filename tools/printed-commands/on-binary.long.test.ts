@@ -1,8 +1,10 @@
 // The commands that etcdsim prints for binaries work in a shell, and so do those of the manual for `git bisect`.
+
 import {readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
+import {isFullSweep, sampled} from '../../base/testing/sample.ts';
 import {commandsIn} from '../docs/examples/page-commands.ts';
 import {ROOT} from '../source-files.ts';
 import {Terminal} from './testing/terminal.ts';
@@ -59,7 +61,7 @@ describe.runIf(BROKEN && FIXED)('a failure of a binary', () => {
     succeeds("cp 'one run'/*/run.json 'one run'/*/small.json .");
   });
 
-  test.each(Object.entries(ON_BINARY))('%s', (_kind, treatment) => terminal.expectToWork(treatment));
+  test.each(sampled(Object.entries(ON_BINARY), 2))('%s', (_kind, treatment) => terminal.expectToWork(treatment));
 
   describe('and git bisect', () => {
     const bisect = (line) => terminal.run(`git bisect reset; ${line}`);
@@ -78,7 +80,7 @@ describe.runIf(BROKEN && FIXED)('a failure of a binary', () => {
       expect(bisect(FOR_CAUSE.replace('small.json', 'run.json')).output).toEqual(stops('keep a copy'));
     });
 
-    test('finds the commit that has introduced it, with run.json and a copy of its binary', () => {
+    test.runIf(isFullSweep)('finds the commit that has introduced it, with run.json and a copy of its binary', () => {
       const [, keep, option] = /So run `(.*?)` before you start, and add `(.*?)`/.exec(text);
       succeeds(`git bisect reset && sh build.sh && ${keep}`);
       expect(bisect(FOR_CAUSE.replace('small.json', `run.json ${option}`))).toEqual(finds('introduces', 'bad'));

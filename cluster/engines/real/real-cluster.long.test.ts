@@ -5,6 +5,7 @@ import {dirname, join} from 'node:path';
 import {afterAll, describe, expect, test, vi} from 'vitest';
 import {sleepUs} from '../../../base/env/fiber.ts';
 import {findRealBinaries} from '../../../base/testing/outside.ts';
+import {sampled} from '../../../base/testing/sample.ts';
 import type {ComparedCluster} from '../../../commands/fidelity/wire/compared-cluster.ts';
 import {startCompared} from '../../../commands/fidelity/wire/compared-cluster.ts';
 import {memberNames, withRealCluster} from '../../../commands/fidelity/wire/fresh-clusters.ts';
@@ -179,7 +180,7 @@ describe('the end of a run', () => {
   });
 });
 
-describe.each([...findRealBinaries()])('real etcd %s', (release, path) => {
+describe.each(sampled([...findRealBinaries()], 1))('real etcd %s', (release, path) => {
   test.each([1, 3])('%i member(s) start, name their release, and end', async (memberCount) => {
     const url = await withMembers(await findEtcd(path, release), memberCount, async ({members}) => {
       const answers = await Promise.all(

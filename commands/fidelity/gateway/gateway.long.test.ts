@@ -1,7 +1,9 @@
 // Simulated and real members give the same answers to a table of requests to the JSON gateway, and have the same listeners.
+
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
 import {findRealBinaries} from '../../../base/testing/outside.ts';
+import {sampled} from '../../../base/testing/sample.ts';
 import {answerOf} from '../boundaries/probe.ts';
 import {SEPARATE_PORTS} from './testing/listeners.ts';
 import {byRow, transcriptOf} from './testing/transcript.ts';
@@ -33,7 +35,7 @@ function withEarlyStatus(answer: string): string {
 }
 
 // A sole real member mostly waits, so the releases run at once.
-test.concurrent.each(BINARIES)('the gateway of $release', async ({release, etcd}) => {
+test.concurrent.each(sampled(BINARIES, 1))('the gateway of $release', async ({release, etcd}) => {
   const {fixes, otherwise} = OF_DEBIAN[release];
   const simulated = await transcriptOf(release, {fixes});
   expect(byRow(simulated.map(otherwise))).toEqual(byRow(await transcriptOf(release, {etcd})));

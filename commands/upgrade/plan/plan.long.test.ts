@@ -17,6 +17,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {findCurrentBinaries, findRealBinaries} from '../../../base/testing/outside.ts';
+import {isFullSweep, sampled} from '../../../base/testing/sample.ts';
 import {reservePorts} from '../../../cluster/engines/real/free-ports.ts';
 import {flagsOfConfigs} from '../../../deployment/config/on-route.ts';
 import {configsOf} from '../../../deployment/config/read-config.ts';
@@ -102,37 +103,43 @@ describe.runIf(HAS_BINARIES).concurrent('one static pod', () => {
     expect(output).not.toContain(PASSWORD);
   });
 
-  test('a backup of another cluster is neither kept nor restored, unless the operator wants that', async ({
-    onTestFinished,
-  }) => {
-    const route = [{release: '3.4.23'}, {release: '3.5.16'}];
-    const [own, other] = await Promise.all([clusterFor(route), clusterFor(route)]);
-    for (const {close} of [own, other]) onTestFinished(close);
-    const [{operator}, [machine], [foreign]] = [own, own.machines, other.machines];
-    for (const part of [1, 2]) await other.operator.follow(part);
-    const bring = (end, name) =>
-      copyFileSync(join(foreign.home, `backup-${other.operator.id}.${end}`), join(machine.home, `${name}.${end}`));
-    for (const name of ['backup', 'named']) bring('db', name);
-    for (const step of ['1', '2.1']) await operator.run(machine, step);
-    await expect(operator.run(machine, '2.2 backup=named.db')).rejects.toThrow(
-      'STOP: named.db is from another cluster',
-    );
-    const saved = `backup-${operator.id}.db`;
-    expect(await operator.run(machine, `2.2 backup=${saved}`)).toContain(`The backup is ${machine.home}/${saved}`);
-    bring('members', 'named');
-    await expect(operator.run(machine, '5.1 backup=named.db discard_writes=yes')).rejects.toThrow(
-      /STOP: named.db is not from the cluster whose data cp1 has.*other_cluster=yes/s,
-    );
-    await operator.run(machine, '5.1 other_cluster=yes discard_writes=yes');
-    await operator.run(machine, `5.1 backup=${saved} discard_writes=yes`);
-    copyFileSync(join(machine.home, 'named.db'), join(machine.home, saved));
-    await expect(operator.run(machine, '5.1')).rejects.toThrow('is not the file that was saved');
-  });
+  test.runIf(isFullSweep)(
+    'a backup of another cluster is neither kept nor restored, unless the operator wants that',
+    async ({onTestFinished}) => {
+      const route = [{release: '3.4.23'}, {release: '3.5.16'}];
+      const [own, other] = await Promise.all([clusterFor(route), clusterFor(route)]);
+      for (const {close} of [own, other]) onTestFinished(close);
+      const [{operator}, [machine], [foreign]] = [own, own.machines, other.machines];
+      for (const part of [1, 2]) await other.operator.follow(part);
+      const bring = (end, name) =>
+        copyFileSync(join(foreign.home, `backup-${other.operator.id}.${end}`), join(machine.home, `${name}.${end}`));
+      for (const name of ['backup', 'named']) bring('db', name);
+      for (const step of ['1', '2.1']) await operator.run(machine, step);
+      await expect(operator.run(machine, '2.2 backup=named.db')).rejects.toThrow(
+        'STOP: named.db is from another cluster',
+      );
+      const saved = `backup-${operator.id}.db`;
+      expect(await operator.run(machine, `2.2 backup=${saved}`)).toContain(`The backup is ${machine.home}/${saved}`);
+      bring('members', 'named');
+      await expect(operator.run(machine, '5.1 backup=named.db discard_writes=yes')).rejects.toThrow(
+        /STOP: named.db is not from the cluster whose data cp1 has.*other_cluster=yes/s,
+      );
+      await operator.run(machine, '5.1 other_cluster=yes discard_writes=yes');
+      await operator.run(machine, `5.1 backup=${saved} discard_writes=yes`);
+      copyFileSync(join(machine.home, 'named.db'), join(machine.home, saved));
+      await expect(operator.run(machine, '5.1')).rejects.toThrow('is not the file that was saved');
+    },
+  );
 
-  test.for([
-    ['3.4.23', '3.5.16'],
-    ['3.6.18', '3.7.5'],
-  ])(
+  test.for(
+    sampled(
+      [
+        ['3.4.23', '3.5.16'],
+        ['3.6.18', '3.7.5'],
+      ],
+      1,
+    ),
+  )(
     'from %j, a restore asks for consent after each kind of change, also of a member that is down',
     async ([from, to], {onTestFinished}) => {
       const {operator, machines, close} = await clusterFor([{release: from}, {release: to}]);
@@ -158,30 +165,35 @@ describe.runIf(HAS_BINARIES).concurrent('one static pod', () => {
     },
   );
 
-  test('next needs the backup, writes nothing before the comparison, and goes on after a start with the old image', async ({
-    onTestFinished,
-  }) => {
-    const {operator, machines, close} = await clusterFor([{release: '3.4.23'}, {release: '3.5.16'}]);
-    onTestFinished(close);
-    const [machine] = machines;
-    await expect(operator.run(machine, 'next', {before: 'have_same_data() { differ so; }'})).rejects.toThrow('differs');
-    expect(await operator.call(machine, 'revision_from etcdctl get k')).toMatch(/^2$/m);
+  test.runIf(isFullSweep)(
+    'next needs the backup, writes nothing before the comparison, and goes on after a start with the old image',
+    async ({onTestFinished}) => {
+      const {operator, machines, close} = await clusterFor([{release: '3.4.23'}, {release: '3.5.16'}]);
+      onTestFinished(close);
+      const [machine] = machines;
+      await expect(operator.run(machine, 'next', {before: 'have_same_data() { differ so; }'})).rejects.toThrow(
+        'differs',
+      );
+      expect(await operator.call(machine, 'revision_from etcdctl get k')).toMatch(/^2$/m);
 
-    // Each grant takes effect, and the first one seems to fail.
-    const before = 'etcdctl() { command etcdctl "$@" && { [ "$2" != grant ] || ! mkdir granted; }; }';
-    await operator.run(machine, '2.1', {before});
-    for (const step of ['2.2', '2.3']) await operator.run(machine, step);
-    expect(await operator.call(machine, 'etcdctl lease list')).toContain('found 1 leases');
+      // Each grant takes effect, and the first one seems to fail.
+      const before = 'etcdctl() { command etcdctl "$@" && { [ "$2" != grant ] || ! mkdir granted; }; }';
+      await operator.run(machine, '2.1', {before});
+      for (const step of ['2.2', '2.3']) await operator.run(machine, step);
+      expect(await operator.call(machine, 'etcdctl lease list')).toContain('found 1 leases');
 
-    rmSync(join(machine.home, `backup-${operator.id}.db`));
-    await expect(operator.run(machine, 'next')).rejects.toThrow(/STOP: the backup \S+ or its .members file is missing/);
-    expect(isParked(machine)).toBe(false);
-    await operator.run(machine, '2.2');
+      rmSync(join(machine.home, `backup-${operator.id}.db`));
+      await expect(operator.run(machine, 'next')).rejects.toThrow(
+        /STOP: the backup \S+ or its .members file is missing/,
+      );
+      expect(isParked(machine)).toBe(false);
+      await operator.run(machine, '2.2');
 
-    await expect(operator.run(machine, 'next', {before: 'is_confirmed() { true; }'})).rejects.toThrow('not 3.5.16');
-    const edit = 'is_confirmed() { sed -i s/etcd:3.4.23/etcd:3.5.16/ etcd.yaml; }';
-    expect(await operator.run(machine, 'next', {before: edit})).toContain('All steps are done');
-  });
+      await expect(operator.run(machine, 'next', {before: 'is_confirmed() { true; }'})).rejects.toThrow('not 3.5.16');
+      const edit = 'is_confirmed() { sed -i s/etcd:3.4.23/etcd:3.5.16/ etcd.yaml; }';
+      expect(await operator.run(machine, 'next', {before: edit})).toContain('All steps are done');
+    },
+  );
 
   test('its replacement is added with the values that the step asks for', async ({onTestFinished}) => {
     const {operator, machines, close} = await clusterFor([{release: '3.4.23'}, {release: '3.5.16'}], {by: 'replacing'});
@@ -193,16 +205,17 @@ describe.runIf(HAS_BINARIES).concurrent('one static pod', () => {
     expect(await operator.run(machines[0], `3.1 ${values}`)).toContain(`,cp2=${peer}`);
   });
 
-  test('a member that comes back without its data ends the plan, also if the turn is repeated', async ({
-    onTestFinished,
-  }) => {
-    const {operator, machines, close} = await clusterFor([{release: '3.5.16', again: true}]);
-    onTestFinished(close);
-    for (const part of [1, 2]) await operator.follow(part);
-    const lose = 'stop_member && mv data/member lost && start_member';
-    await operator.call(machines[0], `${lose} && ETCDCTL_USER= within health healthy`);
-    await expect(operator.follow(3)).rejects.toThrow(/STOP: .* were \d+ \d+ [2-9], and are \d+ \d+ 1\./);
-  });
+  test.runIf(isFullSweep)(
+    'a member that comes back without its data ends the plan, also if the turn is repeated',
+    async ({onTestFinished}) => {
+      const {operator, machines, close} = await clusterFor([{release: '3.5.16', again: true}]);
+      onTestFinished(close);
+      for (const part of [1, 2]) await operator.follow(part);
+      const lose = 'stop_member && mv data/member lost && start_member';
+      await operator.call(machines[0], `${lose} && ETCDCTL_USER= within health healthy`);
+      await expect(operator.follow(3)).rejects.toThrow(/STOP: .* were \d+ \d+ [2-9], and are \d+ \d+ 1\./);
+    },
+  );
 
   test('the cluster version is read from --listen-client-http-urls, and step 1 rejects a URL for gRPC', async ({
     onTestFinished,
@@ -347,21 +360,25 @@ describe.runIf(HAS_BINARIES).concurrent('three static pods on their way to 3.6',
     expect(isUntouched(machines[0])).toBe(true);
   });
 
-  test('a member is not stopped while another is down, or is missing from all=', IN_TURN, async () => {
-    const [one, other, down] = machines;
-    await operator.call(down, 'stop_member');
-    for (const [step, reason] of [
-      ['3.2 order=any', 'unhealthy'],
-      [`3.2 order=any all=${one.client},${other.client}`, 'one URL for each of the 3 members'],
-    ]) {
-      const before = `${IMPATIENT}; ETCDCTL_DIAL_TIMEOUT=3s ETCDCTL_COMMAND_TIMEOUT=3s`;
-      const {output} = await operator.attempt(one, step, {before});
-      expect(output).toMatch(/Waiting for the other members.*The log of cp1\b.*STOP: waited 5 minutes/s);
-      expect(output).toContain(reason);
-      expect(isParked(one)).toBe(false);
-    }
-    await operator.call(down, 'start_changed && within health on_each healthy');
-  });
+  test.runIf(isFullSweep)(
+    'a member is not stopped while another is down, or is missing from all=',
+    IN_TURN,
+    async () => {
+      const [one, other, down] = machines;
+      await operator.call(down, 'stop_member');
+      for (const [step, reason] of [
+        ['3.2 order=any', 'unhealthy'],
+        [`3.2 order=any all=${one.client},${other.client}`, 'one URL for each of the 3 members'],
+      ]) {
+        const before = `${IMPATIENT}; ETCDCTL_DIAL_TIMEOUT=3s ETCDCTL_COMMAND_TIMEOUT=3s`;
+        const {output} = await operator.attempt(one, step, {before});
+        expect(output).toMatch(/Waiting for the other members.*The log of cp1\b.*STOP: waited 5 minutes/s);
+        expect(output).toContain(reason);
+        expect(isParked(one)).toBe(false);
+      }
+      await operator.call(down, 'start_changed && within health on_each healthy');
+    },
+  );
 
   test(
     'a turn can be repeated, notices a forgotten change, and keeps the first copy of the manifest',
@@ -391,27 +408,31 @@ describe.runIf(HAS_BINARIES).concurrent('three static pods on their way to 3.6',
     },
   );
 
-  test('half-way, a new plan moves another member, and a third brings it back while it is down', IN_TURN, async () => {
-    const [moved, next] = machines;
-    const on = operatorFor(manifestOf(next), {way: 'on', members: ['cp2', 'cp3']});
-    await expect(on.run(moved, '3.2')).rejects.toThrow('step 3.2 is only for cp2 and cp3');
-    for (const part of [1, 2]) await on.follow(part);
-    await on.run(next, '3.1');
-    await expect(on.run(next, '3.2 order=any')).rejects.toThrow('STOP: step 3.1 is not reported by cp3.');
-    expect(await on.run(next, 'next')).toContain('Next, on the machine of cp3');
-    await on.run(machines[2], '3.1');
-    await on.run(next, '3.2 order=any');
-    on.edit(next, '3.3');
-    await on.run(next, '3.3');
-    const back = operatorFor(manifestOf(next), {way: 'back', members: ['cp2']});
-    await on.call(next, 'stop_member');
-    await back.follow(1);
-    // This plan does not know that cp1 has moved too.
-    await expect(back.follow(2)).rejects.toThrow(`step 2.3 is for members that run 3.5, and ${moved.client} runs`);
-    expect(next.starts.map((start) => start.split(' ')[0])).toEqual(['3.5.16', '3.6.18', '3.5.16']);
-  });
+  test.runIf(isFullSweep)(
+    'half-way, a new plan moves another member, and a third brings it back while it is down',
+    IN_TURN,
+    async () => {
+      const [moved, next] = machines;
+      const on = operatorFor(manifestOf(next), {way: 'on', members: ['cp2', 'cp3']});
+      await expect(on.run(moved, '3.2')).rejects.toThrow('step 3.2 is only for cp2 and cp3');
+      for (const part of [1, 2]) await on.follow(part);
+      await on.run(next, '3.1');
+      await expect(on.run(next, '3.2 order=any')).rejects.toThrow('STOP: step 3.1 is not reported by cp3.');
+      expect(await on.run(next, 'next')).toContain('Next, on the machine of cp3');
+      await on.run(machines[2], '3.1');
+      await on.run(next, '3.2 order=any');
+      on.edit(next, '3.3');
+      await on.run(next, '3.3');
+      const back = operatorFor(manifestOf(next), {way: 'back', members: ['cp2']});
+      await on.call(next, 'stop_member');
+      await back.follow(1);
+      // This plan does not know that cp1 has moved too.
+      await expect(back.follow(2)).rejects.toThrow(`step 2.3 is for members that run 3.5, and ${moved.client} runs`);
+      expect(next.starts.map((start) => start.split(' ')[0])).toEqual(['3.5.16', '3.6.18', '3.5.16']);
+    },
+  );
 
-  test('a rollback needs to know the cluster version', IN_TURN, async () => {
+  test.runIf(isFullSweep)('a rollback needs to know the cluster version', IN_TURN, async () => {
     const [machine] = machines;
     await expect(operator.run(machine, '4.1', {before: 'curl() { return 22; }'})).rejects.toThrow('is not known');
     expect(isParked(machine)).toBe(false);
@@ -480,52 +501,56 @@ describe.runIf(HAS_BINARIES)('the command next', () => {
     await expect(operator.run(first, 'next', {before})).rejects.toThrow('has done step 3.2, but runs "3.4.23"');
   }, 600_000);
 
-  test.concurrent('asks for work by hand, also after by_hand=done, and stops after a rollback', async ({
-    onTestFinished,
-  }) => {
-    const {operator, machines, close} = await clusterFor(ROUTE, {size: 3});
-    onTestFinished(close);
-    const [first, second, third] = machines;
-    // The others are not checked yet, however often it is asked.
-    for (const _ of [1, 2])
-      expect(await operator.run(first, 'next order=any')).toMatch(/^Next, on the machine of cp[23]/m);
-    for (const machine of [second, third, second]) await operator.run(machine, 'next');
-    expect(machines.filter(isParked)).toEqual([]);
-    await expect(operator.run(first, 'next order=any')).rejects.toThrow('STOP: this step needs the work above');
-    expect([machines.filter(isParked), hasOldImage(first)]).toEqual([[first], true]);
-    // The comparison cannot begin while the member is down, and must not keep it down.
-    await expect(operator.run(first, '2.1', {before: IMPATIENT})).rejects.toThrow(`${first.client} does not answer`);
-    operator.edit(first, '3.2');
-    expect(await operator.run(first, 'next')).toContain('Step 3.2 is done on cp1.');
-    await operator.run(first, '3.1');
-    expect((await next(operator, first)).output).toContain('Step 3.2 is done on cp1.');
+  test.runIf(isFullSweep).concurrent(
+    'asks for work by hand, also after by_hand=done, and stops after a rollback',
+    async ({onTestFinished}) => {
+      const {operator, machines, close} = await clusterFor(ROUTE, {size: 3});
+      onTestFinished(close);
+      const [first, second, third] = machines;
+      // The others are not checked yet, however often it is asked.
+      for (const _ of [1, 2])
+        expect(await operator.run(first, 'next order=any')).toMatch(/^Next, on the machine of cp[23]/m);
+      for (const machine of [second, third, second]) await operator.run(machine, 'next');
+      expect(machines.filter(isParked)).toEqual([]);
+      await expect(operator.run(first, 'next order=any')).rejects.toThrow('STOP: this step needs the work above');
+      expect([machines.filter(isParked), hasOldImage(first)]).toEqual([[first], true]);
+      // The comparison cannot begin while the member is down, and must not keep it down.
+      await expect(operator.run(first, '2.1', {before: IMPATIENT})).rejects.toThrow(`${first.client} does not answer`);
+      operator.edit(first, '3.2');
+      expect(await operator.run(first, 'next')).toContain('Step 3.2 is done on cp1.');
+      await operator.run(first, '3.1');
+      expect((await next(operator, first)).output).toContain('Step 3.2 is done on cp1.');
 
-    await expect(operator.run(first, '4.1', {before: 'start_changed() { exit 130; }'})).rejects.toThrow();
-    await expect(operator.run(first, 'next')).rejects.toThrow('STOP: step 4.1, which goes back, was begun on cp1.');
-    await operator.run(first, '4.1');
-    for (const machine of [first, second])
-      await expect(operator.run(machine, 'next')).rejects.toThrow(/STOP: \S+ has done step 3.2, but runs "3.4.23"/);
-    expect(machines.filter(isParked)).toEqual([]);
-  }, 600_000);
+      await expect(operator.run(first, '4.1', {before: 'start_changed() { exit 130; }'})).rejects.toThrow();
+      await expect(operator.run(first, 'next')).rejects.toThrow('STOP: step 4.1, which goes back, was begun on cp1.');
+      await operator.run(first, '4.1');
+      for (const machine of [first, second])
+        await expect(operator.run(machine, 'next')).rejects.toThrow(/STOP: \S+ has done step 3.2, but runs "3.4.23"/);
+      expect(machines.filter(isParked)).toEqual([]);
+    },
+    600_000,
+  );
 
-  test.concurrent('shows what is due, and takes a lone member through turns that change only flags', async ({
-    onTestFinished,
-  }) => {
-    const {operator, machines, close} = await clusterFor([{...ROUTE[0], snapshot: true, urls: true}, ROUTE[1]]);
-    onTestFinished(close);
-    const [machine] = machines;
-    const shown = await operator.show(machine, 'next');
-    expect(shown).toMatch(/Step 1: .*save_backup.*stop_member.*has_cluster_version 3\.5.*Those are the last steps/s);
-    expect(readdirSync(machine.home).filter((name) => /^(etcdsim|backup)-/.test(name))).toEqual([]);
-    for (const _ of ['flags', 'release']) {
-      const {output} = await operator.attempt(machine, 'next');
-      operator.edit(machine, /needs the work above.*STOP: step (\S+) has not ended/s.exec(output)[1]);
-    }
-    expect(await operator.run(machine, 'next')).toContain('All steps are done');
-    expect(machine.starts).toEqual([
-      '3.4.23 --snapshot-count=10000',
-      '3.4.23 --snapshot-count=10',
-      '3.5.16 --snapshot-count=10000',
-    ]);
-  }, 600_000);
+  test.runIf(isFullSweep).concurrent(
+    'shows what is due, and takes a lone member through turns that change only flags',
+    async ({onTestFinished}) => {
+      const {operator, machines, close} = await clusterFor([{...ROUTE[0], snapshot: true, urls: true}, ROUTE[1]]);
+      onTestFinished(close);
+      const [machine] = machines;
+      const shown = await operator.show(machine, 'next');
+      expect(shown).toMatch(/Step 1: .*save_backup.*stop_member.*has_cluster_version 3\.5.*Those are the last steps/s);
+      expect(readdirSync(machine.home).filter((name) => /^(etcdsim|backup)-/.test(name))).toEqual([]);
+      for (const _ of ['flags', 'release']) {
+        const {output} = await operator.attempt(machine, 'next');
+        operator.edit(machine, /needs the work above.*STOP: step (\S+) has not ended/s.exec(output)[1]);
+      }
+      expect(await operator.run(machine, 'next')).toContain('All steps are done');
+      expect(machine.starts).toEqual([
+        '3.4.23 --snapshot-count=10000',
+        '3.4.23 --snapshot-count=10',
+        '3.5.16 --snapshot-count=10000',
+      ]);
+    },
+    600_000,
+  );
 });

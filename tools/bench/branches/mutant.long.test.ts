@@ -1,9 +1,11 @@
 // The branches and calls that are found in a real binary, and what switching one off does.
+
 import {mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, describe, expect, test, vi} from 'vitest';
 import {findCurrentBinaries} from '../../../base/testing/outside.ts';
+import {sampled} from '../../../base/testing/sample.ts';
 import {decisionsOf} from '../../../cluster/engines/binary/branches/decisions.ts';
 import {rememberProgram} from '../../../cluster/engines/binary/build-file.ts';
 import {findBuilds} from '../../../cluster/engines/binary/find-builds.ts';
@@ -116,14 +118,19 @@ describe.runIf(path)('the branches of 3.7.5', () => {
       expect(await findingsOn(clean)).toEqual([]);
     });
 
-    test.each([
-      ['lessor.go', 647, 'task-not-done: the expiry of a lease'],
-      ['periodic.go', 111, 'task-not-done: the periodic compaction'],
-      ['watch.go', 564, 'task-not-done: a progress notification'],
-      ['server.go', 1229, 'task-not-done: the snapshot after --snapshot-count entries'],
-      ['health.go', 287, 'route-fails: /livez'],
-      ['serve.go', 404, 'route-fails: /v3/kv/range'],
-    ])('%s:%i', async (file, line, found) => {
+    test.each(
+      sampled(
+        [
+          ['lessor.go', 647, 'task-not-done: the expiry of a lease'],
+          ['periodic.go', 111, 'task-not-done: the periodic compaction'],
+          ['watch.go', 564, 'task-not-done: a progress notification'],
+          ['server.go', 1229, 'task-not-done: the snapshot after --snapshot-count entries'],
+          ['health.go', 287, 'route-fails: /livez'],
+          ['serve.go', 404, 'route-fails: /v3/kv/range'],
+        ],
+        2,
+      ),
+    )('%s:%i', async (file, line, found) => {
       expect(await findingsOn(mutantAt(file, line))).toEqual([found]);
     });
 
@@ -142,18 +149,23 @@ describe.runIf(path)('the branches of 3.7.5', () => {
     const PERIODIC = {...THREE, flags: {'corrupt-check-time': '1s'}};
     const COMPACTIONS = {...THREE, flags: {'feature-gates': 'CompactHashCheck=true', 'compact-hash-check-time': '1s'}};
 
-    test.each([
-      [THREE, 'txn.go', 340, 'answered-without-quorum: a Txn with a linearizable Range'],
-      [THREE, 'server.go', 1676, 'answered-without-quorum: a linearizable MemberList'],
-      [PLAN.cluster, 'header.go', 42, 'field-contradicts-documentation: revision'],
-      [PLAN.cluster, 'server.go', 536, 'task-not-done: the versions of the cluster and of its storage'],
-      [CHECKPOINTS, 'lessor.go', 779, 'task-not-done: the checkpoint of a lease'],
-      [{...SMALL_WALS, snapshotCount: 15}, 'wal.go', 914, 'needed-wal-purged: undefined'],
-      [SMALL_WALS, 'wal.go', 936, 'task-not-done: the purge of old WAL files'],
-      [PLAN.cluster, 'decoder.go', 138, 'damage-accepted: a changed bit in an entry of its WAL'],
-      [PERIODIC, 'corrupt.go', 250, 'task-not-done: the alarm for a damaged value'],
-      [COMPACTIONS, 'corrupt.go', 373, 'task-not-done: the alarm for a damaged value'],
-    ])('%#: with settings that need the code', async (cluster, file, line, found) => {
+    test.each(
+      sampled(
+        [
+          [THREE, 'txn.go', 340, 'answered-without-quorum: a Txn with a linearizable Range'],
+          [THREE, 'server.go', 1676, 'answered-without-quorum: a linearizable MemberList'],
+          [PLAN.cluster, 'header.go', 42, 'field-contradicts-documentation: revision'],
+          [PLAN.cluster, 'server.go', 536, 'task-not-done: the versions of the cluster and of its storage'],
+          [CHECKPOINTS, 'lessor.go', 779, 'task-not-done: the checkpoint of a lease'],
+          [{...SMALL_WALS, snapshotCount: 15}, 'wal.go', 914, 'needed-wal-purged: undefined'],
+          [SMALL_WALS, 'wal.go', 936, 'task-not-done: the purge of old WAL files'],
+          [PLAN.cluster, 'decoder.go', 138, 'damage-accepted: a changed bit in an entry of its WAL'],
+          [PERIODIC, 'corrupt.go', 250, 'task-not-done: the alarm for a damaged value'],
+          [COMPACTIONS, 'corrupt.go', 373, 'task-not-done: the alarm for a damaged value'],
+        ],
+        1,
+      ),
+    )('%#: with settings that need the code', async (cluster, file, line, found) => {
       expect(await findingsOn(clean, cluster)).toEqual([]);
       expect(await findingsOn(mutantAt(file, line), cluster)).toContain(found);
     });

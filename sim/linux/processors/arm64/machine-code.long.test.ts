@@ -1,10 +1,12 @@
 // Reading Go's code for arm64 needs no such processor: it must give what the same source gives for x86-64.
+
 import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, describe, expect, test} from 'vitest';
 import {buildGo} from '../../../../base/testing/go-build.ts';
 import {findGo} from '../../../../base/testing/outside.ts';
+import {isFullSweep} from '../../../../base/testing/sample.ts';
 import {effectsIn} from '../../executable/effects.ts';
 import {changedFunctions} from '../../executable/go-diff.ts';
 import {tableOf} from '../../executable/go-table.ts';
@@ -40,7 +42,7 @@ const ADDED: [string, string] = [
 ];
 
 describe.runIf(go !== undefined)('a small Go program for arm64', () => {
-  test('moved code is no change, and <= in inlined code and another variable are', () => {
+  test.runIf(isFullSweep)('moved code is no change, and <= in inlined code and another variable are', () => {
     const base = build('arm64', 'counter.go');
     expect(changes(base, build('arm64', 'counter.go', [ADDED]))).toEqual({edited: [], moved: []});
     const edits = [ADDED, ['count < limit', 'count <= limit'], ['return errEmpty', 'return errFull']];
