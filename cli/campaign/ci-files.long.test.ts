@@ -32,9 +32,12 @@ test('every file has a check, and installs one commit in the stock image', () =>
   }
 });
 
-/** actionlint knows the inputs of an action only by its tag, so it gets a copy with tags in place of hashes. */
+/**
+ * actionlint knows the inputs of an action only by its tag, and lacks the newest ones. So it gets a copy with v5 in place of
+ * each hash, which has all inputs that the templates use.
+ */
 function withTags(name: string): string {
-  const text = readFileSync(join(EXAMPLES, name), 'utf8').replace(/@[0-9a-f]{40} # (v\d+)\S*/g, '@$1');
+  const text = readFileSync(join(EXAMPLES, name), 'utf8').replace(/@[0-9a-f]{40} # v\S+/g, '@v5');
   writeFileSync(join(folder, name), text);
   return join(folder, name);
 }

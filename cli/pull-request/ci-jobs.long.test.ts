@@ -1,10 +1,12 @@
 // The shell steps of the files in docs/examples/ci/, and of those that `init --ci` writes, work together: job by job, from a git URL,
 // with each major of npm. Only their scenarios and numbers of runs are small.
+
 import {execFileSync} from 'node:child_process';
 import {readdirSync, readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {describe, expect, test} from 'vitest';
 import {findNpms, findPostgres, findRealBinaries} from '../../base/testing/outside.ts';
+import {sampled} from '../../base/testing/sample.ts';
 import {PASSWORD, PostgresServer} from '../../commands/campaign/queue/testing/postgres-server.ts';
 import {startMirror} from '../../deployment/binaries/testing/mirror.ts';
 import {newestOf} from '../../server-core/release/released.ts';
@@ -44,7 +46,7 @@ test.skipIf(npms.length === 0)('each major of npm is the one that its folder nam
     );
 });
 
-describe.each(npms)('npm %s', (_major, npm) => {
+describe.each(sampled(npms, 1))('npm %s', (_major, npm) => {
   const executed = new Set();
   const newSystem = (options) =>
     new CiSystem({npm, onStep: (file, step) => executed.add(`${file}: ${step}`), ...options});

@@ -5,6 +5,7 @@ import {readdirSync, readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
 import {findPostgres} from '../../base/testing/outside.ts';
+import {sampled} from '../../base/testing/sample.ts';
 import {parseAddress} from '../../commands/campaign/queue/postgres-address.ts';
 import {Database} from '../../commands/campaign/queue/postgres-database.ts';
 import {PostgresQueue} from '../../commands/campaign/queue/postgres-queue.ts';
@@ -55,7 +56,7 @@ test.each([
   expect(readFileSync(at(`out/causes/${name}/seeds.txt`), 'utf8')).toMatch(/^(\S+ replay \S+\n)+$/);
 });
 
-test.each(VERSIONS)(
+test.each(sampled(VERSIONS, 1))(
   'the next campaigns replay the cause of the state of %s: it is open, and then resolved by a later release',
   async (version) => {
     const at = unpackArchive(`${version}/campaign.tar`);

@@ -1,10 +1,12 @@
 // Go programs on the virtual clock, as a user meets them: the example of docs/programs.md, and programs with other needs.
+
 import {spawnSync} from 'node:child_process';
 import {cpSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {afterAll, beforeAll, describe, expect, test, vi} from 'vitest';
 import {buildGo} from '../../base/testing/go-build.ts';
 import {findGo, findKubernetes, findRealBinaries} from '../../base/testing/outside.ts';
+import {isFullSweep} from '../../base/testing/sample.ts';
 import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
 import {inspectProgram} from '../../cluster/engines/binary/program-file.ts';
 import {playRecord} from '../../explain/repeat/repeat-record.ts';
@@ -164,17 +166,20 @@ describe.runIf(go !== undefined && binary !== undefined)('a Go program next to b
     }
   });
 
-  test.runIf(kubernetes !== undefined)('the controller of docs/serve.md fails, and replays', async () => {
-    cpSync(join(ROOT, 'docs/examples/kubernetes'), cwd, {recursive: true});
-    buildGo(go, join(cwd, 'controller'), ['build', '-o', 'controller', 'main.go']);
-    symlinkSync(join(kubernetes, 'kube-apiserver'), join(cwd, 'kube-apiserver'));
-    const overrides = overridesFor(onBuilds(builds()));
-    const record = await runCaseFile(join(cwd, 'controller.case.mjs'), {seed: 1, overrides});
-    expect(record.findings.map(({check}) => check)).toEqual(['program']);
-    expect(record.program.output).toMatch(/order \d+ has 2 ConfigMaps/);
-    expect(record.operations.filter(({client}) => client === 10_000).length).toBeGreaterThan(100);
-    expect(replayCase(record, 'the record', {}).fingerprint.digest).toBe(record.digest);
-  });
+  test.runIf(isFullSweep && kubernetes !== undefined)(
+    'the controller of docs/serve.md fails, and replays',
+    async () => {
+      cpSync(join(ROOT, 'docs/examples/kubernetes'), cwd, {recursive: true});
+      buildGo(go, join(cwd, 'controller'), ['build', '-o', 'controller', 'main.go']);
+      symlinkSync(join(kubernetes, 'kube-apiserver'), join(cwd, 'kube-apiserver'));
+      const overrides = overridesFor(onBuilds(builds()));
+      const record = await runCaseFile(join(cwd, 'controller.case.mjs'), {seed: 1, overrides});
+      expect(record.findings.map(({check}) => check)).toEqual(['program']);
+      expect(record.program.output).toMatch(/order \d+ has 2 ConfigMaps/);
+      expect(record.operations.filter(({client}) => client === 10_000).length).toBeGreaterThan(100);
+      expect(replayCase(record, 'the record', {}).fingerprint.digest).toBe(record.digest);
+    },
+  );
 
   test('a case starts, restarts and stops programs, and only an unexpected exit code fails it', async () => {
     const options = {members: 1, binary, directory: cwd};

@@ -96,3 +96,12 @@ test.each([
 ])('the minimum patches of %j', (releases, expected) => {
   expect(releaseNotes(releases, {}).minimumPatches.map(({minimum, isMet}) => [minimum, isMet])).toEqual(expected);
 });
+
+test('a move that loses a fix for security or data names the release that has it', () => {
+  const lost = (...route) => releaseNotes(route, {}).regressions.filter(({id}) => id.startsWith('23'));
+  expect(lost('3.6.18', '3.7.4')).toMatchObject([
+    {id: '23013', fixedIn: '3.7.5'},
+    {id: '23098', fixedIn: '3.7.5'},
+  ]);
+  expect(lost('3.4.20', '3.5.16')).toEqual([]);
+});

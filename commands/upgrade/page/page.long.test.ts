@@ -60,7 +60,9 @@ inChromium((browser) => {
     expect(await find('.move.good').count()).toBe(2);
     expect(await find('.steps h3').count()).toBe(9);
     expect(await find('.steps').textContent()).toContain(`Members: ${NAME}.`);
-    expect(await find('.steps pre + button').count()).toBe(await find('.steps pre').count());
+    expect(await find('.steps pre + button').count()).toBe(await find('.steps pre.commands').count());
+    expect(await find('.steps pre.commands .by-hand, .steps pre.manual + button').count()).toBe(0);
+    expect(await find('.steps pre.manual').count()).toBeGreaterThan(0);
     expect(await find('img').count()).toBe(0);
     await browser.page.getByText('Show the failure').click();
     await expect.poll(() => find('.events').textContent()).toContain('as if it had never started');

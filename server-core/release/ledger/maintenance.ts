@@ -63,7 +63,7 @@ export const MAINTENANCE_CHANGES = {
     see: 'defragment, write, lose power before the folder is synced',
     where: 'storage/backend/backend.go: defrag',
     ids: '#23098 #23097 #23096',
-    bugIn: '3.5.0-3.5.36, 3.6.0-3.6.17, 3.7.0-3.7.4',
+    bugIn: '3.0-3.4, 3.5.0-3.5.36, 3.6.0-3.6.17, 3.7.0-3.7.4',
     notSimulated: 'the model has the same defragmentation before and after the fix',
   },
   racesHashWithRestore: {
