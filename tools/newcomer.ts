@@ -1,6 +1,7 @@
 // tools/newcomer.ts: `npm run tool -- newcomer`: what a new user does. It installs the package in two kinds of empty project, and runs
 // the examples of docs/examples/. One project also runs the commands of the README, and the other those of the other pages (tools/docs/examples/).
 // The package is that of the last commit: from its git URL, or as the tarball that a nightly template makes (newcomer-workflows.ts).
+
 import {chmodSync, cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {delimiter, join} from 'node:path';
@@ -9,6 +10,7 @@ import {parseArgs} from 'node:util';
 import {CODE_VERSION} from '../base/code-version.ts';
 import {InputError} from '../base/input-error.ts';
 import {findNpms} from '../base/testing/outside.ts';
+import {isFullSweep, sampled} from '../base/testing/sample.ts';
 import {EXIT_OK, EXIT_VIOLATION} from '../cli/exit-code.ts';
 import {shellWord} from '../reports/reproduce.ts';
 import {useLocalMirror} from './docs/examples/local-mirror.ts';
@@ -187,8 +189,8 @@ async function tryNights(folder: string): Promise<boolean> {
     throw new InputError('npm 11 and 12 are missing; run .ci/install-npm');
   const onPacked = (packed: string): void => cpSync(join(packed, TARBALL), join(folder, TARBALL));
   const results = await Promise.all([
-    tryNight({system: 'gitlab', npm: older, environment: usersEnvironment(older.bin), onPacked}),
-    tryNight({system: 'github', npm: newer, environment: usersEnvironment(newer.bin)}),
+    tryNight({system: 'github', npm: newer, environment: usersEnvironment(newer.bin), onPacked}),
+    ...(isFullSweep ? [tryNight({system: 'gitlab', npm: older, environment: usersEnvironment(older.bin)})] : []),
   ]);
   return results.every(Boolean);
 }
@@ -208,9 +210,12 @@ await runTool('newcomer', async () => {
     const withBinary = steps.filter((step) => needsBinary(step, steps));
     if (!mirror.hasBinary) for (const {command} of withBinary) console.log(`SKIPPED without its binary: ${command}`);
     const once = [...OWN_ONCE, ...(mirror.hasBinary ? withBinary.flatMap(asOtherUser) : [])];
+    // The short form has one project, which runs some of the other pages too.
+    const others = isFullSweep ? [] : sampled([...new Set(steps.map(({path}) => path))], 4);
     const results = await Promise.all(
-      SETTINGS.map((setting) => {
-        const isOwn = ({path}: PageStep): boolean => (path === 'README.md') === setting.runsReadme;
+      SETTINGS.filter(({runsReadme}) => isFullSweep || runsReadme).map((setting) => {
+        const isOwn = ({path}: PageStep): boolean =>
+          (path === 'README.md') === setting.runsReadme || others.includes(path);
         const ofPages = steps.filter((step) => isOwn(step) && !withBinary.includes(step));
         return trySetting(setting, folder, setting.runsReadme ? once : [], ofPages);
       }),
