@@ -4,7 +4,7 @@ import {readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
-import {isFullSweep, sampled} from '../../base/testing/sample.ts';
+import {isFullSweep} from '../../base/testing/sample.ts';
 import {commandsIn} from '../docs/examples/page-commands.ts';
 import {ROOT} from '../source-files.ts';
 import {Terminal} from './testing/terminal.ts';
@@ -61,7 +61,7 @@ describe.runIf(BROKEN && FIXED)('a failure of a binary', () => {
     succeeds("cp 'one run'/*/run.json 'one run'/*/small.json .");
   });
 
-  test.each(sampled(Object.entries(ON_BINARY), 2))('%s', (_kind, treatment) => terminal.expectToWork(treatment));
+  test.each(Object.entries(ON_BINARY))('%s', (_kind, treatment) => terminal.expectToWork(treatment));
 
   describe('and git bisect', () => {
     const bisect = (line) => terminal.run(`git bisect reset; ${line}`);

@@ -2,14 +2,13 @@
 
 import {rmSync} from 'node:fs';
 import {afterAll, expect, test} from 'vitest';
-import {sampled} from '../../base/testing/sample.ts';
 import {Terminal} from './testing/terminal.ts';
 import {ON_MODEL} from './treatments.ts';
 
 const terminal = new Terminal();
 afterAll(() => rmSync(terminal.folder, {recursive: true}));
 
-test.each(sampled(Object.entries(ON_MODEL), 8))('%s', (_kind, treatment) => terminal.expectToWork(treatment));
+test.each(Object.entries(ON_MODEL))('%s', (_kind, treatment) => terminal.expectToWork(treatment));
 
 test('a shipped case is listed and repeated by its name, and JSON keeps its path', () => {
   const name = 'txn-future-revision-18667';
