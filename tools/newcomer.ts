@@ -209,7 +209,10 @@ await runTool('newcomer', async () => {
     if (!existsSync(join(folder, TARBALL))) return EXIT_VIOLATION;
     const withBinary = steps.filter((step) => needsBinary(step, steps));
     if (!mirror.hasBinary) for (const {command} of withBinary) console.log(`SKIPPED without its binary: ${command}`);
-    const once = [...OWN_ONCE, ...(mirror.hasBinary ? withBinary.flatMap(asOtherUser) : [])];
+    const once = [
+      ...OWN_ONCE,
+      ...(mirror.hasBinary ? withBinary.slice(0, isFullSweep ? Infinity : 1).flatMap(asOtherUser) : []),
+    ];
     // The short form has one project, which runs some of the other pages too.
     const others = isFullSweep ? [] : sampled([...new Set(steps.map(({path}) => path))], 4);
     const results = await Promise.all(

@@ -16,7 +16,7 @@ import {
 
 const RECORDS = STORED_NAMES.filter((name) => /run.*\.json$|small\.json$/.test(name));
 
-test('all stored records are tested', () => expect([RECORDS.length, STORED_OF_BINARIES.length]).toEqual([31, 9]));
+test('all stored records are tested', () => expect([RECORDS.length, STORED_OF_BINARIES.length]).toEqual([34, 9]));
 
 test.each(RECORDS)('%s is read whole, keeps its verdict, and has a page', async (name) => {
   const at = unpackStored();

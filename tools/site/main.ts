@@ -1,10 +1,12 @@
 // tools/site/main.ts: `npm run tool -- site` builds the manual as a site in out/site, with real reports. A dead link fails it.
 // `--base /etcdsim/` is the path below which it is served. Any server for static files can show it.
+
 import {spawnSync} from 'node:child_process';
 import {existsSync, mkdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {parseArgs} from 'node:util';
 import {InputError} from '../../base/input-error.ts';
+import {isFullSweep} from '../../base/testing/sample.ts';
 import {EXIT_OK, EXIT_VIOLATION} from '../../cli/exit-code.ts';
 import {temporaryFolder} from '../../deployment/files/temporary-folder.ts';
 import {manualPages, readIfThere} from '../docs/generated.ts';
@@ -45,7 +47,8 @@ await runTool('site', async () => {
   if (dead.length > 0) return EXIT_VIOLATION;
   if (!hasVitePress() && !succeeds('npm', 'ci', '--no-audit', '--no-fund')) return EXIT_VIOLATION;
   rmSync(SOURCES, {recursive: true, force: true});
-  makeReports(temporaryFolder(), join(SOURCES, 'public/reports'));
+  // They take most of the time, and the stage `pages` tests each kind.
+  if (isFullSweep) makeReports(temporaryFolder(), join(SOURCES, 'public/reports'));
   writePages(SOURCES);
   writeConfig(base);
   if (!succeeds(process.execPath, join(VITEPRESS, 'bin/vitepress.js'), 'build', SOURCES, '--outDir', SITE))
