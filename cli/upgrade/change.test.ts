@@ -135,6 +135,14 @@ describe('a StatefulSet', () => {
     ],
     ['replicas: 3', 'replicas: 0', ['replicas-change', inStore('spec.replicas')]],
     ['runAsUser: 1000', 'runAsUser: 1001', [inStore('spec.template.spec.securityContext.runAsUser')]],
+    ['memory: 2Gi', 'memory: 2Gi, cpu: 1m', [inStore(`${CONTAINER}.resources.limits.cpu`)]],
+    ['Always', 'Never', [inStore(`${CONTAINER}.imagePullPolicy`)]],
+    ['nodeSelector', 'serviceAccountName: a\n      $&', [inStore('spec.template.spec.serviceAccountName')]],
+    [
+      /$/,
+      '---\nkind: Service\nmetadata: {name: out}\nspec: {type: LoadBalancer, selector: {app: store}}\n',
+      ['adds the Service out'],
+    ],
     ['memory: 2Gi', 'memory: 2M', [inStore(`${CONTAINER}.resources.limits.memory`)]],
     ['periodSeconds: 10', 'periodSeconds: 1', [inStore(`${CONTAINER}.livenessProbe.periodSeconds`)]],
     [
@@ -211,6 +219,9 @@ describe('other forms', () => {
     ['Description=a', '# now\nDescription=b', []],
     ['=info"', '=warn"\nEnvironment=ETCD_PRE_VOTE=false', ['tries pre-vote']],
     ['/d\n', '/d \\\n  --pre-vote=false\n', ['tries pre-vote']],
+    ['User=etcd', 'User=etcd\nTimeoutStartSec=1', ['alters TimeoutStartSec in etcd.service']],
+    ['User=etcd', 'User=etcd\nRestart=no', ['alters Restart in etcd.service']],
+    ['User=etcd', 'User=etcd\nRestart=always', []],
     ['User=etcd', 'User=other', ['alters User in etcd.service']],
     ['/usr/bin', '/opt/new', ['alters ExecStart in etcd.service']],
   ])('in a unit, %s -> %s: %j', (from, to, expected) => {

@@ -18,7 +18,7 @@ import {withTls} from '../../commands/upgrade/tls/examine-tls.ts';
 import {withUnknownReleases} from '../../commands/upgrade/unknown-releases.ts';
 import {upToDateAnswer, withConfigs, withProblems, withUnjudged} from '../../commands/upgrade/with-configs.ts';
 import {upgradesOfMembers, withAnswerOfMembers, withUnsimulated} from '../../commands/upgrade/with-members.ts';
-import {withRestart} from '../../commands/upgrade/with-restart.ts';
+import {withoutBuilds, withRestart} from '../../commands/upgrade/with-restart.ts';
 import {needsRuns, untriedAnswer, withStates} from '../../commands/upgrade/with-states.ts';
 import {withV2Keys} from '../../commands/upgrade/with-v2-keys.ts';
 import type {MemberConfig, Unjudged} from '../../deployment/config/member-config.ts';
@@ -162,6 +162,7 @@ export async function answerTo(
     threadCount,
     beforeRuns,
     hasBinaries: false,
+    reword: withoutBuilds,
     remember,
   };
   return withRestart(answer, await searchedForMembers(restart, search), judgementOf(change).tried);

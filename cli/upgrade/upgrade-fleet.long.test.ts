@@ -180,6 +180,16 @@ test('--before tries a change of flags, and what it cannot judge passes only by 
   expect(upgrade(changed, '--before', 'base.yaml', ...names).status).toBe(0);
 }, 300_000);
 
+test('a flag with which only a run shows that members exit cannot be accepted', () => {
+  writeFileSync(join(cwd, 'base.yaml'), fleetOf({a: '3.6.11'}));
+  const result = run(['--config', '-', '--before', 'base.yaml'], fleetOf({a: one('3.6.11', '--auth-token=typo')}));
+  expect([result.status, ...rowsIn(result)]).toEqual([
+    1,
+    expect.stringContaining('a/store 3.6.11 failed needs a repair'),
+  ]);
+  expect(result.stdout).not.toMatch(/Upgrade to|\+build/);
+});
+
 test('--before needs no target, and the base need not have a cluster', () => {
   writeFileSync(join(cwd, 'empty.yaml'), '---\n');
   const result = run(['--config', '-', '--before', 'empty.yaml'], fleetOf({a: '3.5.16'}));

@@ -23,6 +23,8 @@ export interface Search {
   /** They can overrule a failure of the model. */
   readonly hasBinaries: boolean;
   readonly remember: Remember;
+  /** Changes what the user sees of a problem. */
+  readonly reword?: (text: string) => string;
 }
 
 export async function searched(upgrade: Upgrade, search: Search): Promise<UpgradeAnswer> {
@@ -37,11 +39,11 @@ export async function searched(upgrade: Upgrade, search: Search): Promise<Upgrad
 }
 
 async function simulated(upgrade: Upgrade, search: Search): Promise<UpgradeAnswer> {
-  const {data, allowed, seeds, threadCount, beforeRuns, hasBinaries} = search;
+  const {data, allowed, seeds, threadCount, beforeRuns, hasBinaries, reword = (text) => text} = search;
   const progress = new Progress(1);
   let hasTold = !showsProgress();
   const tell = (verdict: string): void => {
-    if (!hasTold) progress.note(printable(`So far: ${verdict} The search continues.`));
+    if (!hasTold) progress.note(printable(`So far: ${reword(verdict)} The search continues.`));
     hasTold = true;
   };
   const early = hasTold ? undefined : beforeRuns();

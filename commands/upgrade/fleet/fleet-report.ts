@@ -58,7 +58,7 @@ export function namesIn(row: FleetRow): string {
 const detailsOf = (row: FleetRow): string[] => [
   ...new Set([
     ...(row.result === 'undecided' && row.from !== undefined ? [row.headline, ...row.remarks] : []).filter(
-      (text) => !row.items.some((item) => text.includes(item.text)),
+      (text) => text !== `UNDECIDED  ${routeOf(row)}` && !row.items.some((item) => text.includes(item.text)),
     ),
     ...counting(row).map(itemText),
   ]),

@@ -199,7 +199,10 @@ export class Differences {
     const object = /^[A-Z]/.test(kind) ? `the ${kind} ${name}` : name;
     const what = old && part ? `alters ${someOf(paths, PATHS_SHOWN)} in` : old === undefined ? 'adds' : 'removes';
     // A chart can draw a new secret each time that it is rendered, and the name must stay the same.
-    const contents = open.map(({keys, before, after}) => (kind === 'Secret' ? keys : [keys, before, after]));
+    // The same edit of each service of a Compose file has one name.
+    const contents = open.map(({keys, before, after}) =>
+      kind === 'Secret' ? keys : [keys[0] === 'services' ? keys.slice(2) : keys, before, after],
+    );
     const text = `${placeOf(first)}: the change ${what} ${object}, which etcdsim does not judge`;
     return {
       unjudged: [{name: `change-${digestText(JSON.stringify([kind, contents])).slice(0, 6)}`, text}],

@@ -24,6 +24,7 @@ export interface Harmless {
 
 /** Kubernetes: "Quantity". */
 function amountOf(text = ''): number {
+  if (text.endsWith('m')) return Number(text.slice(0, -1)) / 1000;
   const [, digits, unit = '', binary] = /^([\d.]+)(?:([kKMGT])(i)?)?$/.exec(text) ?? [];
   return (
     Number(digits) * (binary === undefined ? 1000 : 1024) ** (unit === '' ? 0 : 'KMGT'.indexOf(unit.toUpperCase()) + 1)
@@ -31,7 +32,6 @@ function amountOf(text = ''): number {
 }
 
 const grows = ({before, after}: Context): boolean => amountOf(after) >= amountOf(before);
-const isAdded = ({before}: Context): boolean => before === undefined;
 
 /** Through these, a mesh, a network plugin or a tool of deployment acts on an object. */
 const ACTING = /inject|istio|linkerd|cni|network|unready|hook|sync-options|force|prune|apparmor|seccomp|default-class/i;
@@ -40,7 +40,7 @@ export const HARMLESS: readonly Harmless[] = [
   {
     what: 'Labels and annotations, unless pods are selected by them, or a mesh, a network plugin or a deployment tool acts on them',
     why: 'At most they restart the members one at a time.',
-    pattern: /(?:metadata\.|services\.[^.]+\.)(?:labels|annotations)\b/,
+    pattern: /(?:metadata\.|services\.[^.]+\.)(?:labels|annotations)\b|^Kustomization commonAnnotations\b/,
     when: ({key, isSelectedBy}) => !ACTING.test(key) && !isSelectedBy(key),
   },
   {
@@ -49,13 +49,13 @@ export const HARMLESS: readonly Harmless[] = [
     pattern: / status\b|metadata\.(?:creationTimestamp|generation|managedFields|resourceVersion|selfLink|uid)\b/,
   },
   {
-    what: 'Requests for CPU and memory, and limits of CPU',
-    why: 'A pod that finds no node stops the roll-out while the others serve, and the runs have slow members.',
-    pattern: /\bresources(?:$|\.requests(?:$|\.(?:cpu|memory|ephemeral-storage)$)|\.limits(?:$|\.cpu$))/,
+    what: 'Requests for CPU and memory',
+    why: 'A pod that finds no node stops the roll-out while the others serve.',
+    pattern: /\bresources(?:$|\.requests(?:$|\.(?:cpu|memory|ephemeral-storage)$)|\.limits$)/,
   },
   {
-    what: 'A limit of memory or open files, or the size of a volume, if it grows or is removed',
-    why: 'The member has all that it had.',
+    what: 'A limit of CPU, memory or open files, or the size of a volume, if it grows or is removed',
+    why: 'The member has all that it had. At worst, the API server rejects the change.',
     pattern: /\bresources\.(?:limits\.[\w-]+|requests\.storage)$| LimitNOFILE$/,
     when: (context) => context.after === undefined || grows(context),
   },
@@ -77,28 +77,37 @@ export const HARMLESS: readonly Harmless[] = [
     when: grows,
   },
   {
-    what: 'How images are pulled, how containers are stopped and restarted, and what is kept of them',
+    what: 'How containers are stopped, how soon they are restarted, and what is kept of them',
     why: 'The runs also kill members.',
     pattern:
-      /\.(?:imagePull\w+|minReadySeconds|revisionHistoryLimit|termination\w+|pull_policy|restart|stop_grace_period|depends_on)\b| (?:Restart\w*|StartLimit\w+|Timeout\w+)$/,
+      /\.(?:minReadySeconds|revisionHistoryLimit|termination\w+|stop_grace_period|depends_on)\b| (?:RestartSec|TimeoutStopSec)$/,
   },
   {
-    what: 'The service account',
+    what: 'When images are pulled, and when members are started and restarted, unless that is turned off',
+    why: 'A member that ends still comes back.',
+    pattern: /\.(?:imagePullPolicy|pull_policy|restart)$|\.imagePullSecrets\b| (?:Restart|WantedBy)$/,
+    when: ({key, after}) =>
+      after === undefined ? /pull.?policy/i.test(key) : !/^(?:no|never|false|on-success|)$/i.test(after),
+  },
+  {
+    what: 'Whether a pod gets the token of its service account',
     why: 'etcd does not call the API of Kubernetes.',
-    pattern: /\.(?:automountServiceAccountToken|serviceAccount(?:Name)?)$/,
+    pattern: /\.automountServiceAccountToken$/,
   },
   {
-    what: 'A new Service, and a new port of a Service or a container',
-    why: 'It takes no address away.',
-    pattern: /^Service |\.ports\[[^\]]*\]\.(?:name|containerPort|protocol)$/,
-    when: (context) =>
-      context.isNewObject || (isAdded(context) && /^(?:name|(?:container|target)?[pP]ort|protocol)$/.test(context.key)),
+    what: 'A new PodDisruptionBudget, a new Service that is not exposed, and a new port of a Service or a container',
+    why: 'It takes nothing away.',
+    pattern: /^(?:Service|PodDisruptionBudget) |\.ports\[[^\]]*\]\.(?:name|containerPort|protocol)$/,
+    when: ({before, after = '', key, isNewObject}) =>
+      isNewObject
+        ? key !== 'externalIPs' && !/^(?:LoadBalancer|NodePort)$/.test(after)
+        : before === undefined && /^(?:name|(?:container|target)?[pP]ort|protocol)$/.test(key),
   },
   {
     what: "A unit's description and order, the version of a Compose file, and where output goes",
     why: 'etcd does not see them.',
     pattern:
-      / (?:After|Description|Documentation|Standard\w+|Syslog\w+|WantedBy|Wants)$|^compose (?:version$|services\.[^.]+\.logging\b)/,
+      / (?:After|Description|Documentation|Standard\w+|Syslog\w+|Wants)$|^compose (?:version$|services\.[^.]+\.logging\b)/,
   },
   {
     what: 'What kubeadm gives to other components',

@@ -49,7 +49,7 @@ const LIMITS = [
   {
     flag: 'quota-backend-bytes',
     usual: 2 * 1024 ** 3,
-    condition: 'the database is larger than',
+    condition: 'the database has more bytes than',
     effect: 'the cluster raises NOSPACE and takes no writes',
   },
   {
@@ -75,9 +75,7 @@ function problemsOfLimits(olds: UserFlags, news: UserFlags): RestartProblem[] {
     });
     if (!(next < old)) return [];
     const what = `--${flag} falls from ${old} to ${next}`;
-    return [
-      {name: `lower-${flag}`, condition: `${condition} ${next}`, what, advice: `Keep the limit, or ${effect}: ${what}`},
-    ];
+    return [{name: `lower-${flag}`, condition: `${condition} ${next}`, what, advice: `${what}, and then ${effect}`}];
   });
 }
 
