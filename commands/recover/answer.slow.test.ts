@@ -143,6 +143,7 @@ describe('a cluster that has a quorum is not stopped', () => {
       'start m1 and m2 if they are down; remove m3',
     ]);
     expect(JSON.stringify(answer.steps.at(-1))).toContain('etcdctl member add NAME');
+    expect(stateText(answer)).toContain('with 3 members.');
   });
 });
 

@@ -90,6 +90,7 @@ export function outageStateOf(outage: Outage): OutageState {
     engine: build === undefined ? 'model' : 'binary',
     inputs: inputs.map((input) => inputStateOf(input, outage)),
     skipped,
+    leftOutCount: outage.leftOut.length,
     members: machines.map(({name, peerUrls, input, foreign}) => ({
       name,
       peerUrl: peerUrls.join(),

@@ -42,6 +42,8 @@ export interface OutageState {
   readonly skipped: readonly {readonly path: string; readonly reason: string; readonly mayHaveData: boolean}[];
   /** Those of the recovered cluster. `path` absent: its directory was not given. */
   readonly members: readonly {readonly name: string; readonly peerUrl: string; readonly path?: string | undefined}[];
+  /** Those of --without. */
+  readonly leftOutCount?: number;
   /** The last entry that any input shows as committed, and the last one that any has. */
   readonly committedIndex: number;
   readonly lastIndex: number;

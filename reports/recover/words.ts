@@ -49,6 +49,7 @@ export function stateText({
   release,
   isReleaseAssumed,
   members,
+  leftOutCount = 0,
   committedIndex,
   lastIndex,
   alarms,
@@ -57,7 +58,7 @@ export function stateText({
     lastIndex > committedIndex ? `, and ${counted(lastIndex - committedIndex, 'more is', 'more are')} written` : '';
   const raised = alarms.length > 0 ? ` Active alarms: ${listed(alarms)}.` : '';
   const etcd = `etcd ${isReleaseAssumed ? release.replace(/\.\d+$/, '') : release}`;
-  return `${etcd}, with ${counted(members.length, 'member')} after the recovery. Entries up to ${grouped(committedIndex)} are committed${later}.${raised}`;
+  return `${etcd} with ${counted(members.length + leftOutCount, 'member')}. Entries up to ${grouped(committedIndex)} are committed${later}.${raised}`;
 }
 
 /** What has tried the recoveries. */
