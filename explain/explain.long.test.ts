@@ -237,7 +237,7 @@ test('requests after the failure are removed, and a search that a limit ended sa
   expect(lines.join('\n')).not.toContain('Minimal reproduction');
 });
 
-test('a read that misses a lost write is not added if it costs hundreds of requests', () => {
+test.runIf(isFullSweep)('a read that misses a lost write is not added if it costs hundreds of requests', () => {
   // After its restart, this release rejects all writes, and clients repeat them.
   const plan = {
     cluster: {memberCount: 1, release: '3.4.20'},

@@ -14,7 +14,7 @@ import {
 import {tmpdir} from 'node:os';
 import {delimiter, dirname, join} from 'node:path';
 import {beforeAll, describe, expect, test} from 'vitest';
-import {isFullSweep} from '../../base/testing/sample.ts';
+import {isFullSweep, sampled} from '../../base/testing/sample.ts';
 import {seedThatFinds} from '../../scenarios/testing/plans.ts';
 import {nameIn, withProgramName} from '../program-name.ts';
 import {SHORT_OPTIONS, SHORT_PLAN, seedOfShortOptions, seedOfShortPlan} from '../testing/stale-read.ts';
@@ -57,23 +57,28 @@ describe('in a checkout', () => {
     writeFileSync(join(odd, 'own plan.json'), SHORT_PLAN);
   });
 
-  test.each([
-    [
-      'a value in JSON',
-      `healthy --plant stale-read ${SHORT_OPTIONS} --set 'cluster.flags={}' --set traffic.keyCount=2`,
-      () => seedOfShortOptions({path: 'cluster.flags', value: {}}, {path: 'traffic.keyCount', value: 2}),
-    ],
-    ['a path with spaces', `--plant stale-read --plan 'own plan.json'`, seedOfShortPlan],
-    [
-      'a replay of the record',
-      'power-loss --plant ack-before-fsync --members 1 --for 4s',
-      () =>
-        seedThatFinds('ack-before-fsync', 'power-loss', [
-          {path: 'cluster.memberCount', value: 1},
-          {path: 'safetyUs', value: 4_000_000},
-        ]),
-    ],
-  ])('%s', (_name, command, seed) => {
+  test.each(
+    sampled(
+      [
+        [
+          'a value in JSON',
+          `healthy --plant stale-read ${SHORT_OPTIONS} --set 'cluster.flags={}' --set traffic.keyCount=2`,
+          () => seedOfShortOptions({path: 'cluster.flags', value: {}}, {path: 'traffic.keyCount', value: 2}),
+        ],
+        ['a path with spaces', `--plant stale-read --plan 'own plan.json'`, seedOfShortPlan],
+        [
+          'a replay of the record',
+          'power-loss --plant ack-before-fsync --members 1 --for 4s',
+          () =>
+            seedThatFinds('ack-before-fsync', 'power-loss', [
+              {path: 'cluster.memberCount', value: 1},
+              {path: 'safetyUs', value: 4_000_000},
+            ]),
+        ],
+      ],
+      1,
+    ),
+  )('%s', (_name, command, seed) => {
     const first = sh(`${PROGRAM} run ${command} --seed ${seed()} --no-explain --out 'my runs'`, {cwd: odd});
     expect([first.status, first.stderr]).toEqual([1, '']);
     const printed = printedCommands(first.stdout, PROGRAM);

@@ -1,8 +1,10 @@
 // `bug-report` shrinks a run and writes its files; what is no failed run gets one line. The plan of `--as-case` fails again.
+
 import {mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
+import {isFullSweep} from '../../base/testing/sample.ts';
 import {etcdsim} from '../testing/stored.ts';
 
 const cwd = mkdtempSync(join(tmpdir(), 'etcdsim-bug-report-'));
@@ -54,7 +56,7 @@ test('a run that was not shrunk becomes a report with the requests that matter',
   expect(read('issue/small.json')).toBe(read('o/mine-1/small.json'));
 });
 
-test('the command that --as-case suggests has the defect of the run', async () => {
+test.runIf(isFullSweep)('the command that --as-case suggests has the defect of the run', async () => {
   expect((await etcdsim(...RUN, '--plant', 'reject-small-requests', '--out', 'o')).status).toBe(1);
   const {stdout} = await etcdsim('run', 'o/mine-1-reject-small-requests/run.json', '--as-case');
   writeFileSync(join(cwd, 'small.yaml'), stdout);

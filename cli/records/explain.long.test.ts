@@ -54,7 +54,7 @@ test.runIf(isFullSweep)('two failed runs with one cause are one group in all out
 
 const caseFile = (name: string) => join(import.meta.dirname, `../../scenarios/cases/${name}.case.ts`);
 
-test('failed runs of a case are grouped by their known bug', async () => {
+test.runIf(isFullSweep)('failed runs of a case are grouped by their known bug', async () => {
   const file = caseFile('nested-txn-permissions-CVE-2026-33343');
   const {stdout} = await etcdsim('run', file, '--release', '3.6.8', '--seeds', '1..2', '--out', 'cases', '--json');
   expect(JSON.parse(stdout).causes).toEqual([

@@ -58,19 +58,22 @@ test.runIf(isFullSweep)('a failure that its seed has lost is found with another 
   expect([cause.status, JSON.parse(cause.stdout)]).toMatchObject([0, {ids: ['14370'], repeated}]);
 });
 
-test('explain keeps the files of another run, and its command repeats the run that it explains', async () => {
-  const at = unpackStored();
-  const path = at('format-2/run.json');
-  writeFileSync(path, readFileSync(at('format-1/failing-run.json')));
-  const kept = () => [readFileSync(path, 'utf8'), readFileSync(at('format-2/small.json'), 'utf8')];
-  const before = kept();
-  const {status, stdout} = await etcdsim('explain', path);
-  expect([status, kept()]).toEqual([1, before]);
-  const [, folder = ''] = /open +(\S+\/power-loss-\d+-[0-9a-f]{8})\/index\.html/.exec(stdout) ?? [];
-  expect(dirname(folder)).toBe(at('format-2'));
-  expect(stdout).toMatch(new RegExp(`original +\\S+ replay ${path}`));
-  expect((await etcdsim('replay', join(folder, 'small.json'))).stdout).toContain(', as recorded');
-});
+test.runIf(isFullSweep)(
+  'explain keeps the files of another run, and its command repeats the run that it explains',
+  async () => {
+    const at = unpackStored();
+    const path = at('format-2/run.json');
+    writeFileSync(path, readFileSync(at('format-1/failing-run.json')));
+    const kept = () => [readFileSync(path, 'utf8'), readFileSync(at('format-2/small.json'), 'utf8')];
+    const before = kept();
+    const {status, stdout} = await etcdsim('explain', path);
+    expect([status, kept()]).toEqual([1, before]);
+    const [, folder = ''] = /open +(\S+\/power-loss-\d+-[0-9a-f]{8})\/index\.html/.exec(stdout) ?? [];
+    expect(dirname(folder)).toBe(at('format-2'));
+    expect(stdout).toMatch(new RegExp(`original +\\S+ replay ${path}`));
+    expect((await etcdsim('replay', join(folder, 'small.json'))).stdout).toContain(', as recorded');
+  },
+);
 
 test('accept prints the cause of the minimal reproduction next to a run, and then that of the run', async () => {
   const at = unpackStored();
@@ -146,7 +149,7 @@ test('a passing run keeps the failure of its seed, each page names its own recor
     expect((await etcdsim('report', at(`out/${folder}/run.json`), '--out', at(out))).status).toBe(2);
 });
 
-test('cases with one name get a folder each, and campaigns a page each', async () => {
+test.runIf(isFullSweep)('cases with one name get a folder each, and campaigns a page each', async () => {
   const at = unpackStored();
   const files = ['format-1/case.yaml', 'format-2/case.yaml'].map(at);
   for (const file of files)

@@ -71,7 +71,7 @@ test.runIf(isFullSweep)('a known bug is not named from outside, but the release 
   expectSmallRun('o/power-loss-4');
 });
 
-test('a case is shrunk to a file that fails from outside, too', () => {
+test.runIf(isFullSweep)('a case is shrunk to a file that fails from outside, too', () => {
   const steps = Array.from({length: 30}, (_, at) => [
     {put: {key: 'a', value: `${at}`}, on: 'm1'},
     ...['m2', 'm3'].map((on) => ({get: {key: 'a'}, on})),

@@ -98,7 +98,7 @@ describe.skipIf(old === '' || next === '')('a member of 3.4.23 with users, TLS a
     expect(originals()).toEqual(before);
   });
 
-  test.runIf(isFullSweep).skipIf(!isIsolated)(
+  test.skipIf(!isFullSweep || !isIsolated)(
     'finds a failure that a start on the present release would hide',
     async () => {
       const dataDir = 'for a; do case $a in --data-dir=*) d=${a#*=};; esac; done';

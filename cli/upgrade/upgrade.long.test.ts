@@ -104,7 +104,7 @@ test.runIf(isFullSweep && REAL !== undefined)(
   },
 );
 
-test('each --data-dir counts, and only a release that was not given is assumed', async () => {
+test.runIf(isFullSweep)('each --data-dir counts, and only a release that was not given is assumed', async () => {
   const at = unpackStored();
   mkdirSync(at('data'));
   expect(spawnSync('tar', ['-xf', at('format-1/data-directories.tar'), '-C', at('data')]).status).toBe(0);

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import {expect, test} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
-import {sampled} from '../../base/testing/sample.ts';
+import {isFullSweep, sampled} from '../../base/testing/sample.ts';
 import type {CaseBody, ClusterOptions} from '../api/case.ts';
 import {replayInputs} from '../journal/replay.ts';
 import {FAULT_KINDS, faultOf} from './faults.ts';
@@ -66,21 +66,24 @@ test.each(newest)(
   },
 );
 
-test.each(newest)('%s: a partition hits members that joined later or started again', async (_, options) => {
-  const {verdict, failure} = await runCase(options, async ({cluster}) => {
-    const late = await cluster.addMember('m4');
-    await cluster.members[0].restart();
-    for (const member of [late, cluster.members[0]]) {
-      const partition = await cluster.fault({kind: 'partition', on: member});
-      const others = cluster.client({members: cluster.members.filter((one) => one !== member)});
-      await cluster.eventually(() => others.put('a', member.name));
-      await assert.rejects(cluster.client({members: [member], timeout: '1s'}).get('a'), {name: 'EtcdError'});
-      partition.stop();
-      assert.equal((await member.client.get('a')).kvs[0]?.value, member.name);
-    }
-  });
-  expect([verdict, failure]).toEqual(['ok', undefined]);
-});
+test.runIf(isFullSweep).each(newest)(
+  '%s: a partition hits members that joined later or started again',
+  async (_, options) => {
+    const {verdict, failure} = await runCase(options, async ({cluster}) => {
+      const late = await cluster.addMember('m4');
+      await cluster.members[0].restart();
+      for (const member of [late, cluster.members[0]]) {
+        const partition = await cluster.fault({kind: 'partition', on: member});
+        const others = cluster.client({members: cluster.members.filter((one) => one !== member)});
+        await cluster.eventually(() => others.put('a', member.name));
+        await assert.rejects(cluster.client({members: [member], timeout: '1s'}).get('a'), {name: 'EtcdError'});
+        partition.stop();
+        assert.equal((await member.client.get('a')).kvs[0]?.value, member.name);
+      }
+    });
+    expect([verdict, failure]).toEqual(['ok', undefined]);
+  },
+);
 
 test.each(binaries.slice(-1))(
   'real %s: what only the simulation can do ends the run without a result',
