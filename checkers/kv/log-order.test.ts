@@ -1,6 +1,7 @@
 // The order of the log settles what answers leave open, and explains away nothing that was answered.
 import {describe, expect, test} from 'vitest';
 import type {KeyValue, KvRequest, KvStep, Operation, Outcome, StepResponse} from '../../history/operation.ts';
+import {pair} from '../testing/small-run.ts';
 import {checkEtcdHistory, checkEtcdHistoryWithLog} from './etcd-history.ts';
 import {narrowByPersistedOrder} from './persisted-order.ts';
 
@@ -12,13 +13,6 @@ const ok = (revision: number, response: StepResponse): Outcome => ({
   response: {...response, revision, member: 'm1'},
 });
 const lost: Outcome = {kind: 'error', error: 'timeout', effect: 'unknown'};
-const pair = (key: string, value: string, createRevision: number, modRevision: number, version: number): KeyValue => ({
-  key,
-  value,
-  createRevision,
-  modRevision,
-  version,
-});
 const saw = (...kvs: KeyValue[]): StepResponse => ({kind: 'range', kvs, count: kvs.length, more: false});
 
 /** Operations one after the other, each by a client of its own. */

@@ -7,7 +7,13 @@ const MEMBERS = ['m1', 'm2', 'm3'];
 const LEASE = '0000000000000064';
 export const us = (second: number): number => Math.round(second * 1_000_000);
 
-const pair = (key: string, value: string, createRevision: number, modRevision: number, version: number): KeyValue => ({
+export const pair = (
+  key: string,
+  value: string,
+  createRevision: number,
+  modRevision: number,
+  version: number,
+): KeyValue => ({
   key,
   value,
   createRevision,
