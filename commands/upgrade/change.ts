@@ -127,8 +127,12 @@ function problemsOfSize({before, after}: Change): RestartProblem[] {
 const distinct = <T>(items: readonly T[], keyOf: (item: T) => unknown): T[] =>
   [...Map.groupBy(items, keyOf).values()].flatMap((same) => same.slice(0, 1));
 
-/** What needs no simulation, and what the runs must try. */
-export function judgementOf(change: Change): SettingDifferences {
+const JUDGEMENTS = new WeakMap<Change, SettingDifferences>();
+
+/** What needs no simulation, and what the runs must try. The question, its restart and its answer all need it. */
+export const judgementOf = (change: Change): SettingDifferences => JUDGEMENTS.getOrInsertComputed(change, judge);
+
+function judge(change: Change): SettingDifferences {
   const {before, after, ofFiles} = change;
   const move = moveOf(change);
   const ofMembers = ofFiles.isSame
