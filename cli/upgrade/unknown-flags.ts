@@ -1,6 +1,8 @@
 // cli/upgrade/unknown-flags.ts: the flags of a release that etcdsim does not know. Only its binary can judge them.
 // Guarantee: the tables of another release reject no setting of a member that runs such a release.
 import {spawnSync} from 'node:child_process';
+import {InputError} from '../../base/input-error.ts';
+import {printable} from '../../base/printable.ts';
 import {nameOfUnknown} from '../../commands/upgrade/unknown-releases.ts';
 import {type MemberConfig, placeOf, type Unjudged} from '../../deployment/config/member-config.ts';
 import type {RestartProblem} from '../../deployment/config/restart-problems.ts';
@@ -16,15 +18,21 @@ const ANSWER_MS = 60_000;
 const fileOf = (release: string, builds: Builds): string | undefined =>
   (builds.find(([name]) => name === release) ?? builds.find(([name]) => numbersOf(name) === release))?.[1].file;
 
-/** etcd parses its command line before it prints its version, and then exits. Undefined: it knows the flag or the gate. */
+/**
+ * etcd parses its command line before it prints its version, and then exits. Undefined: it knows the flag or the gate.
+ * Throws InputError if the binary gives no answer.
+ */
 function refusalBy(file: string, {name, text}: FlagForm): string | undefined {
-  const {stderr, error} = spawnSync(file, [`--${name}=${text}`, '--version'], {
+  const {status, stderr} = spawnSync(file, [`--${name}=${text}`, '--version'], {
     env: {},
     encoding: 'utf8',
     timeout: ANSWER_MS,
   });
-  if (error !== undefined) throw error;
-  return /flag provided but not defined: \S+|unrecognized feature gate: \w+/.exec(stderr)?.[0];
+  const refusal = /flag provided but not defined: \S+|unrecognized feature gate: \w+/.exec(stderr ?? '')?.[0];
+  // A value can have variables that only the member's start fills in.
+  const rejectsOnlyValue = name !== 'feature-gates' && /^invalid (?:boolean )?value /.test(stderr ?? '');
+  if (refusal !== undefined || status === 0 || rejectsOnlyValue) return refusal;
+  throw new InputError(printable(`${file}: has not said whether it knows --${name}; try that flag with --version`));
 }
 
 const flagsIn = ({settings}: MemberConfig): FlagForm[] =>
