@@ -43,7 +43,7 @@ test('a run that was not shrunk becomes a report with the requests that matter',
   expect([status, stderr]).toEqual([0, '']);
   const written = JSON.parse(stdout);
   expect(written).toMatchObject({report: 'o/mine-1/bug-report.md', record: 'o/mine-1/small.json'});
-  expect(read(written.report).match(/^(?:ctl|post) m1 \S+/gm)).toEqual([
+  expect(read(written.report).match(/\b(?:ctl|post) m1 \S+/g)).toEqual([
     'post m1 kv/put',
     'post m1 kv/deleterange',
     'ctl m1 compaction',

@@ -32,7 +32,8 @@ test('a known bug: the test asserts the event that the fixed release delivers', 
     call('KV/Put', {key: 'a', value: '1'}),
     call('Maintenance/Status', {}),
     call('KV/DeleteRange', {key: 'a'}),
-    call('KV/Compact', {revision: {$: 'rev', from: 'head', plus: 0}, physical: true}),
+    call('KV/Compact', {revision: {$: 'rev', from: 'head', plus: 0}}),
+    {op: 'sleep', us: 300_000},
     {op: 'send', rpc: 'Watch/Watch', stream: 0, request: watch},
   ];
   const cluster = {memberCount: 1, release: '3.5.15'};
@@ -42,11 +43,12 @@ test('a known bug: the test asserts the event that the fixed release delivers', 
   );
   expect(report.markdown).toContain(
     [
-      'ctl m1 put a 1',
-      'ctl m1 del a',
-      'ctl m1 compaction 3 --physical',
-      'etcdctl --endpoints "$(client m1)" watch a --rev=3',
-    ].join('\n'),
+      'ctl m1 put a 1 || cannot',
+      'ctl m1 del a || cannot',
+      // The run has not waited for the compaction, but in real time the watch would race with it.
+      'ctl m1 compaction 3 --physical || cannot',
+      'watch watch1 m1 etcdctl --endpoints "$(client m1)" watch a --rev=3',
+    ].join('\n  '),
   );
   expect(report.markdown).toContain('with its known bugs fixed');
   expect(report.markdown).toContain("etcd: etcdsim's model of 3.5.15");

@@ -65,13 +65,23 @@ export function failingScript(record: RunRecord, transcript: Transcript, finding
     const correct = {specOf, fixes: needsFixes ? fixableBugsIn(record.releases) : []};
     const trials = new Trials({failing, correct, isOutage, budget});
     for (const untilUs of ends) {
-      const found = budget.isSpent
-        ? undefined
-        : trials.find(withProbes(writeScript(record, transcript, untilUs, 'shell', proxy)));
-      if (found !== undefined) return {...trials.counted(trials.shrunk(found)), needsFixes};
+      for (const actions of patientFirst(writeScript(record, transcript, untilUs, 'shell', proxy))) {
+        const found = budget.isSpent ? undefined : trials.find(withProbes(actions));
+        if (found !== undefined) return {...trials.counted(trials.shrunk(found)), needsFixes};
+      }
     }
   }
   return undefined;
+}
+
+/** Without `physical`, a compaction goes on after its response, and in real time the next step races with it. */
+function patientFirst(actions: readonly Action[]): (readonly Action[])[] {
+  const patient = actions.map((action) =>
+    action.do === 'call' && action.rpc === 'KV/Compact' && action.request['physical'] !== true
+      ? {...action, request: {...action.request, physical: true}}
+      : action,
+  );
+  return patient.every((action, at) => action === actions[at]) ? [actions] : [patient, actions];
 }
 
 interface TrialOptions {

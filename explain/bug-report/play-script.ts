@@ -55,6 +55,9 @@ interface WatchStream {
 
 const DONE: Result = {kind: 'ok', facts: []};
 const NO_ANSWER = {kind: 'unavailable', error: 'no response'} as const;
+/** By seed, the time between two actions. A shell needs a while for each, and longer on a busy machine. */
+const GAPS_US = [10_000, 0, 60_000, 250_000];
+const ALL_GAPS_US_MAX = 3_000_000;
 const LOOK_US = 10_000;
 const REPEAT_US = 500_000;
 const WATCH: Method = '/etcdserverpb.Watch/Watch';
@@ -70,7 +73,11 @@ export function playScript(actions: readonly Action[], {specOf, ...stage}: Stage
   const port = new SimulatedCluster({...stage, seed, wallOffsetUs: seed * 1_000 * SECOND_US, isObserved: false});
   const player = new Player(port, specOf);
   try {
-    return actions.map((action) => player.play(action));
+    const gapUs = Math.min(GAPS_US[(seed - 1) % GAPS_US.length] ?? 0, Math.floor(ALL_GAPS_US_MAX / actions.length));
+    return actions.map((action) => {
+      port.passTime(gapUs);
+      return player.play(action);
+    });
   } finally {
     spend(costOfRun(port.fingerprint.eventCount, 0));
     port.close();

@@ -6,90 +6,49 @@ import {SECOND_US} from '../../base/time-units.ts';
 import {argumentsOf} from '../../cluster/engines/binary/real-flags.ts';
 import {textOf} from '../../cluster/protocol/generator/bindings.ts';
 import type {VirtualEngine} from '../../history/engine.ts';
-import {
-  type Action,
-  type ActionOf,
-  EVENTS_US,
-  idOf,
-  isRepeated,
-  MOVED,
-  PATIENCE_US,
-  PROXY,
-  type Request,
-} from '../script/script.ts';
+import {type Action, type ActionOf, EVENTS_US, idOf, isRepeated, MOVED, PROXY, type Request} from '../script/script.ts';
 import {type EtcdctlCommand, etcdctlCommand, interactiveLine} from './etcdctl.ts';
 import type {FailingScript} from './failing-script.ts';
 import {gatewayBody, gatewayPath} from './gateway.ts';
 import {initialClusterOf, machinesOf, memberFlags} from './member-flags.ts';
-import {EVENTS_FUNCTION, HOLDS_FUNCTION, printedEvents, responseCheck} from './shell-checks.ts';
+import {printedEvents, responseCheck} from './shell-checks.ts';
+import {attemptsOf, functionsFor} from './shell-functions.ts';
 import {textWord} from './shell-words.ts';
 
-/** Not etcd's own ports, on which the reader may have a cluster. */
-const FIRST_PORT = 23_790;
-const TRIES = PATIENCE_US / SECOND_US;
-
-const START = `start() { # member, state, initial cluster
-  runs "$1" && return
-  etcd --name "$1" --data-dir "$1.etcd" --initial-cluster-state "$2" --initial-cluster "$3" \\
-    --listen-client-urls "$(client "$1")" --advertise-client-urls "$(client "$1")" \\
-    --listen-peer-urls "$(peer "$1")" --initial-advertise-peer-urls "$(peer "$1")" "\${@:4}" >>"$1.log" 2>&1 &
-  echo $! >"$1.pid"
-}`;
-
-/** Each is written if the script calls it. A function uses only those after it. */
-const FUNCTIONS: readonly (readonly [name: string, code: string])[] = [
-  ['start', START],
-  ['stop', 'stop() { kill -"$2" "$(cat "$1.pid")"; wait "$(cat "$1.pid")"; } 2>/dev/null'],
-  ['alive', 'alive() { runs "$1" || { echo "$1 has exited:"; tail -n 30 "$1.log"; false; }; }'],
-  ['runs', 'runs() { kill -0 "$(cat "$1.pid")"; } 2>/dev/null'],
-  ['events', EVENTS_FUNCTION],
-  ['holds', HOLDS_FUNCTION],
-  ['serves', 'serves() { curl -s --max-time 1 -o /dev/null "$(client "$1")/version"; }'],
-  ['healthy', 'healthy() { curl -sf --max-time 5 -o /dev/null "$(client "$1")/health?exclude=NOSPACE"; }'],
-  ['retry', `retry() { for _ in $(seq ${TRIES}); do "$@" && return; sleep 1; done; false; }`],
-  ['ctl', `ctl() { etcdctl --endpoints "$(client "$1")" "\${@:2}"; }`],
-  [
-    'post',
-    '# For requests that etcdctl cannot send. Keys and values are in base64.\n' +
-      `post() { printf %s "$3" | curl -sN --fail-with-body "$(client "$1")/v3/$2" --data-binary @- -w '\\n' "\${@:4}"; }`,
-  ],
-  ['field', 'field() { grep -o "\\"$1\\":\\"[^\\"]*" | head -1 | cut -d\'"\' -f4; }'],
-  ['repeat', 'repeat() { head -c "$2" /dev/zero | tr \'\\0\' "$1"; }'],
-];
+/** Real time has races that no simulated run has shown, so even steps that always fail there get several attempts. */
+const ATTEMPTS = 3;
+const ATTEMPTS_FOR_RACE = 20;
 
 /** Undefined: etcdctl and curl print the same for the wrong result as for the right one. */
 export function shellScript(script: FailingScript, engine: VirtualEngine): string | undefined {
-  const {actions} = script;
+  const {actions, failedCount, runCount} = script;
   const writer = new ShellWriter(script, engine);
   const steps = actions.flatMap((action, at) => [
     ...(at === actions.length - 1 ? ['', '# This is what fails.'] : []),
-    ...writer.linesOf(action, at === actions.length - 1),
+    ...writer.linesOf(action, at),
   ]);
   const check = writer.check();
   if (check === undefined || writer.needsMoreOfProxy) return undefined;
-  const body = [...steps, `${check} || { echo 'The failure shows.'; exit 1; }`, "echo 'The failure does not show.'"];
-  let used = body.join('\n');
-  const functions = FUNCTIONS.flatMap(([name, code]) => {
-    if (!new RegExp(`(?:^|[ (])${name} `, 'm').test(used)) return [];
-    used += `\n${code}`;
-    return [code];
-  });
+  const body = [...steps, ...check].map((line) => (line === '' ? '' : `  ${line}`)).join('\n');
+  const functions = functionsFor(body);
   const machines = [...machinesOf(actions), ...(actions.some((one) => one.do === 'start-proxy') ? [PROXY] : [])];
   const cases = (offset: number, hasMoved: boolean): string[] =>
     machines.flatMap((name, at) => {
-      const port = FIRST_PORT + 2 * at + offset;
-      const isMoved = hasMoved && used.includes(`${name}${MOVED}`);
+      const port = `$((port + ${2 * at + offset}))`;
+      const isMoved = hasMoved && body.includes(`${name}${MOVED}`);
       const moved = isMoved ? [`${name}${MOVED}) echo http://localhost:${port};;`] : [];
       return [`${name}) echo http://127.0.0.1:${port};;`, ...moved];
     });
   return [
-    `hash etcd etcdctl curl${/\bjq /.test(used) ? ' jq' : ''} && cd "$(mktemp -d)" || exit 2`,
-    "trap 'kill -KILL $(jobs -p) 2>/dev/null' EXIT",
+    `steps() {\n${body}\n}`,
+    '',
     `client() { case $1 in ${cases(0, false).join(' ')} esac; }`,
     `peer() { case $1 in ${cases(1, true).join(' ')} esac; }`,
     ...functions,
     '',
-    ...body,
+    `hash etcd etcdctl curl${functions.some((code) => /\bjq /.test(code)) ? ' jq' : ''} || exit 2`,
+    "export ETCDCTL_API=3 no_proxy='*'",
+    attemptsOf(failedCount === runCount ? ATTEMPTS : ATTEMPTS_FOR_RACE),
   ].join('\n');
 }
 
@@ -102,7 +61,7 @@ function startOfProxy({through: {program, flags = {}}, members}: ActionOf<'start
   ];
   return [
     `etcd ${program} start ${words.join(' ')} >>${PROXY}.log 2>&1 &`,
-    `echo $! >${PROXY}.pid; retry serves ${PROXY}; alive ${PROXY} || exit 2`,
+    `echo $! >${PROXY}.pid; ready ${PROXY}; retry serves_or_exited ${PROXY}`,
   ];
 }
 
@@ -125,8 +84,8 @@ class ShellWriter {
     this.engine = engine;
   }
 
-  /** The command that succeeds if the last action has had the right result. */
-  check(): string | undefined {
+  /** The lines that judge the result of the last action. */
+  check(): string[] | undefined {
     const {last, actions} = this;
     const {expected, got} = this.script;
     const stream = actions.filter(
@@ -135,22 +94,31 @@ class ShellWriter {
     const members = (last.do === 'start' ? last.starts : 'member' in last ? [last] : stream.slice(0, 1)).map(
       ({member}) => member,
     );
-    if (got.kind === 'exited') return `sleep 1; ${members.map((member) => `alive ${member}`).join(' && ')}`;
+    if (got.kind === 'exited') return members.map((member) => `survives ${member} || shows`);
+    const excuse =
+      last.do === 'call' && got.kind !== 'unavailable' ? ['[ "$status" != 0 ] && timed_out && cannot'] : [];
     if (last.do === 'call' && expected.kind === 'rejected')
-      return `grep -qF -- ${textWord(expected.error.replace(/".*/s, ''))} response`;
+      return [...excuse, `grep -qF -- ${textWord(expected.error.replace(/".*/s, ''))} response || shows`];
     const facts = expected.kind === 'ok' ? expected.facts : [];
-    if (last.do === 'call')
-      return facts.length === 0 ? '[ "$status" = 0 ]' : `[ "$status" = 0 ] && holds ${responseCheck(facts)}`;
-    if (last.do === 'await') return `healthy ${last.member}`;
+    const holds = facts.length === 0 || last.do !== 'call' ? '' : ` && holds ${responseCheck(facts)}`;
+    if (last.do === 'call') return [...excuse, `[ "$status" = 0 ]${holds} || shows`];
+    if (last.do === 'await') return [`retry healthy ${last.member} || shows`];
     const [right, wrong] = [facts[0], got.kind === 'ok' ? got.facts[0] : undefined];
     if (last.do !== 'events' || right === undefined || wrong === undefined || !this.isWhole) return undefined;
     const isSorted = stream.filter(({request}) => request['create_request'] !== undefined).length > 1;
-    const [lines = '', wrongLines] = [right, wrong].map((fact) => printedEvents(fact, isSorted).join('\n'));
+    const [lines = [], wrongLines = []] = [right, wrong].map((fact) => printedEvents(fact, isSorted));
     const printed = `events watch${last.stream}.out${isSorted ? ' | LC_ALL=C sort' : ''}`;
-    return lines === wrongLines ? undefined : `[ "$(${printed})" = ${textWord(lines)} ]`;
+    if (lines.join('\n') === wrongLines.join('\n')) return undefined;
+    return [
+      `await_events watch${last.stream} ${Math.max(lines.length, wrongLines.length)}`,
+      `[ "$(${printed})" = ${textWord(lines.join('\n'))} ] || shows`,
+    ];
   }
 
-  linesOf(action: Action, isLast: boolean): string[] {
+  linesOf(action: Action, at: number): string[] {
+    const isLast = at === this.actions.length - 1;
+    // The verdict means nothing after a step that has failed here, but never on correct members.
+    const orStop = this.script.correct[at]?.kind === 'ok' ? ' || cannot' : '';
     switch (action.do) {
       case 'start':
         return this.start(action, isLast);
@@ -159,25 +127,29 @@ class ShellWriter {
       case 'stop':
         return [`stop ${action.member} ${action.signal.slice('SIG'.length)}`];
       case 'identify':
-        return [`${action.variable.name}=$(ctl ${action.member} endpoint status | cut -d, -f2 | tr -d ' ')`];
+        return [
+          `${action.variable.name}=$(ctl ${action.member} endpoint status | cut -d, -f2 | tr -d ' ' | grep .) || cannot`,
+        ];
       case 'lead': {
         const endpoints = action.among.map((member) => `$(client ${member})`).join(',');
-        return [`etcdctl --endpoints "${endpoints}" move-leader "$${idOf(action.member).name}"`];
+        return [`retry etcdctl --endpoints "${endpoints}" move-leader "$${idOf(action.member).name}" || cannot`];
       }
       case 'sleep':
         return [`sleep ${action.us / SECOND_US}`];
       case 'await':
-        return [`retry healthy ${action.member}`];
+        return isLast && this.script.got.kind !== 'exited'
+          ? []
+          : [`retry healthy ${action.member}${isLast ? '' : orStop}`];
       case 'call':
         return isLast
           ? this.call({...action, binds: undefined}, this.commandOf(action)).map(
               (line) => `${line} >response 2>&1; status=$?; cat response`,
             )
-          : this.call(action, this.commandOf(action));
+          : this.call(action, this.commandOf(action)).map((line) => `${line}${orStop}`);
       case 'watch':
         return this.watch(action);
       case 'events':
-        return [`sleep ${EVENTS_US / SECOND_US}; events watch${action.stream}.out`];
+        return isLast ? [] : [`sleep ${EVENTS_US / SECOND_US}`];
       case 'close':
         return [`kill $(cat watch${action.stream}.pids)`];
       case 'is-running':
@@ -199,10 +171,9 @@ class ShellWriter {
       const line = `${environment.join('')}start ${member} ${spec.initialClusterState} "${peers.join(',')}" "\${flags[@]}"`;
       return isNew ? [flags, line] : [line];
     });
-    // If a port is in use, the member exits, and another program may answer there.
-    const check = (member: string): string =>
-      action === this.actions[0] && !isLast ? `; alive ${member} || exit 2` : '';
-    return [...started, ...starts.map(({member}) => `retry serves ${member}${check(member)}`)];
+    const members = starts.map(({member}) => member);
+    if (action === this.actions[0] && !isLast) return [...started, `ready ${members.join(' ')}`];
+    return [...started, ...members.map((member) => `retry serves_or_exited ${member}`)];
   }
 
   private call(action: ActionOf<'call'>, command: EtcdctlCommand | undefined): string[] {
@@ -216,12 +187,13 @@ class ShellWriter {
       if (variable.$ === 'token' && !this.needsToken(variable.name)) return [];
       const value = `${sent} | field ${path.at(-1)}`;
       const isId = variable.$ === 'lease' || variable.$ === 'member';
-      return [`${variable.name}=$(${isId ? `printf %x "$(${value})"` : value})`];
+      const {name} = variable;
+      return [`${name}=$(${value})${isId ? ` && ${name}=$(printf %x "$${name}")` : ''}`];
     }
     const {words, lines} = command;
     const sent = [`${retry}ctl ${member}`, ...this.userOf(action), ...words];
     const line = `${lines === undefined ? '' : `printf '%s\\n' ${lines.join(' ')} | `}${sent.join(' ')}`;
-    return [binds === undefined ? line : `${binds.variable.name}=$(${line} | awk 'NR == 1 {print $2}')`];
+    return [binds === undefined ? line : `${binds.variable.name}=$(${line} | awk 'NR == 1 {print $2}' | grep .)`];
   }
 
   private watch(action: ActionOf<'watch'>): string[] {
@@ -238,18 +210,25 @@ class ShellWriter {
       own.some((one) => one.request['progress_request'] !== undefined) &&
       own.every((one) => interactiveLine(one.request))
     ) {
-      const opened = `exec {watch${stream}}> >(exec ${etcdctl} watch --interactive --write-out=json ${output}); ${remember}; sleep 0.5`;
-      return [...(isOpen ? [] : [opened]), `echo ${interactiveLine(request)} >&"$watch${stream}"; sleep 0.02`];
+      const opened = `exec {watch${stream}}> >(exec ${etcdctl} watch --interactive --write-out=json ${output}); ${remember}`;
+      const line = `echo ${interactiveLine(request)} >&"$watch${stream}"`;
+      // A request for progress may rightly get no answer.
+      const sent =
+        request['create_request'] === undefined
+          ? [line]
+          : [
+              `before=$(watch_responses ${member}); ${line}`,
+              `retry has_answered ${member} "$before" "$(cat watch${stream}.pids)" || cannot`,
+            ];
+      return [...(isOpen ? [] : [opened]), ...sent];
     }
     this.isWhole &&= request['create_request'] !== undefined;
     if (request['create_request'] === undefined)
       return [`# Only the Go test can send this on the stream of watch${stream}: ${gatewayBody(action.rpc, request)}`];
     const command = this.commandOf(action);
     const sent =
-      command === undefined
-        ? this.post(action, ' --max-time 30')
-        : `${etcdctl} ${command.words.join(' ')} --write-out=json`;
-    return [`${sent} ${output} &`, `${remember}; sleep 0.5`];
+      command === undefined ? this.post(action, '') : `${etcdctl} ${command.words.join(' ')} --write-out=json`;
+    return [`watch watch${stream} ${member} ${sent}`];
   }
 
   /** Undefined: the request needs the gateway. */

@@ -1,0 +1,120 @@
+// explain/bug-report/shell-functions.ts: the bash around the steps of a script. A busy machine must not change the verdict,
+// so each function waits for a condition, and its limit counts tries, which get slower with the machine.
+
+import {SECOND_US} from '../../base/time-units.ts';
+import {PATIENCE_US} from '../script/script.ts';
+import {EVENTS_FUNCTION, HOLDS_FUNCTION} from './shell-checks.ts';
+
+const PAUSE_SECONDS = 0.1;
+const TRIES = PATIENCE_US / SECOND_US / PAUSE_SECONDS;
+/** For what never happens if etcd has the bug. */
+const TRIES_FOR_EVENTS = 40;
+/** The exit code of an attempt that has shown the failure. bash itself exits with 1 for some mistakes. */
+const SHOWS = 10;
+
+const START = `start() { # member, state, initial cluster, flags
+  runs "$1" && return
+  etcd --name "$1" --data-dir "$1.etcd" --initial-cluster-state "$2" --initial-cluster "$3" \\
+    --listen-client-urls "$(client "$1")" --advertise-client-urls "$(client "$1")" \\
+    --listen-peer-urls "$(peer "$1")" --initial-advertise-peer-urls "$(peer "$1")" "\${@:4}" >>"$1.log" 2>&1 &
+  echo $! >"$1.pid"
+}`;
+
+const READY = `ready() { # Until a process says so, its port may belong to another program.
+  for name; do retry has_started "$name" && alive "$name" || cannot; done
+}
+has_started() { ! runs "$1" || grep -Eqs 'ready to (serve|proxy) client requests|listening for (gRPC proxy|grpc-proxy) client' "$1.log"; }`;
+
+const WATCH = `watch() { # stream, member, command. Returns when the member has answered.
+  local before=$(watch_responses "$2")
+  exec=exec "\${@:3}" >>"$1.out" 2>&1 &
+  echo $! >>"$1.pids"
+  retry has_answered "$2" "$before" $! || cannot
+}`;
+
+const WATCH_RESPONSES = `watch_responses() {
+  curl -s --max-time 5 "$(client "$1")/metrics" | awk '/^grpc_server_msg_sent_total.*"Watch"/ {n += $2} END {print n + 0}'
+}`;
+
+const AWAIT_EVENTS = `await_events() { # stream, how many
+  for _ in $(seq ${TRIES_FOR_EVENTS}); do [ "$(events "$1.out" | wc -l)" -ge "$2" ] && break; sleep ${PAUSE_SECONDS}; done
+  events "$1.out"
+}`;
+
+const RETRY = `retry() { # A try that waits by itself counts as several.
+  local left=${TRIES} since
+  while ((left > 0)); do
+    since=$SECONDS
+    "$@" && return
+    sleep ${PAUSE_SECONDS}
+    left=$((left - 1 - (SECONDS - since) / 2 * 10))
+  done
+  false
+}`;
+
+const POST = `post() { # member, path, body. For requests that etcdctl cannot send. Keys and values are in base64.
+  # In the background, curl takes the place of the subshell, so that it can be killed.
+  \${exec:-} curl -sSN --fail-with-body "$(client "$1")/v3/$2" --data-binary @- -w '\\n' "\${@:4}" <<<"$3"
+}`;
+
+/** Each is written if the script calls it. A function uses only those after it. */
+const FUNCTIONS: readonly (readonly [name: string, code: string])[] = [
+  ['start', START],
+  ['ready', READY],
+  ['stop', 'stop() { kill -"$2" "$(cat "$1.pid")"; wait "$(cat "$1.pid")"; } 2>/dev/null'],
+  ['survives', 'survives() { sleep 1; retry serves_or_exited "$1"; alive "$1"; }'],
+  [
+    'serves_or_exited',
+    'serves_or_exited() { ! runs "$1" || curl -s --max-time 1 -o /dev/null "$(client "$1")/version"; }',
+  ],
+  ['alive', 'alive() { runs "$1" || { echo "$1 has exited:"; tail -n 30 "$1.log"; false; }; }'],
+  ['runs', 'runs() { kill -0 "$(cat "$1.pid")"; } 2>/dev/null'],
+  ['watch', WATCH],
+  ['has_answered', 'has_answered() { [ "$(watch_responses "$1")" -gt "$2" ] || ! kill -0 "$3" 2>/dev/null; }'],
+  ['watch_responses', WATCH_RESPONSES],
+  ['await_events', AWAIT_EVENTS],
+  ['events', EVENTS_FUNCTION],
+  ['holds', HOLDS_FUNCTION],
+  ['healthy', 'healthy() { curl -sf --max-time 5 -o /dev/null "$(client "$1")/health?exclude=NOSPACE"; }'],
+  [
+    'timed_out',
+    "timed_out() { grep -Eqi 'timed out|deadline ?exceeded|no leader|leader changed|^curl: \\((7|52|56)\\)' response; }",
+  ],
+  ['retry', RETRY],
+  ['ctl', `ctl() { etcdctl --endpoints "$(client "$1")" "\${@:2}"; }`],
+  ['post', POST],
+  ['field', 'field() { grep -o "\\"$1\\":\\"[^\\"]*" | head -1 | cut -d\'"\' -f4 | grep .; }'],
+  ['repeat', 'repeat() { head -c "$2" /dev/zero | tr \'\\0\' "$1"; }'],
+  ['shows', `shows() { exit ${SHOWS}; }`],
+  ['cannot', "cannot() { echo 'A step has failed that says nothing about the bug.'; exit 2; }"],
+];
+
+/** The definitions of those that this code needs. */
+export function functionsFor(code: string): string[] {
+  let used = code;
+  return FUNCTIONS.flatMap(([name, definition]) => {
+    if (!new RegExp(`(?:^|[ (])${name}(?:[ ;]|$)`, 'm').test(used)) return [];
+    used += `\n${definition}`;
+    return [definition];
+  });
+}
+
+/** Calls `steps` on a new cluster, until the failure shows. The ports are below those that Linux gives to clients. */
+export const attemptsOf = (count: number): string => `attempts=\${ATTEMPTS:-${count}} passed=0
+for attempt in $(seq "$attempts"); do
+  folder=$(mktemp -d) || exit 2
+  port=$((20000 + RANDOM % 12000))
+  (
+    trap '{ kill -KILL $(jobs -p); wait; } 2>/dev/null' EXIT
+    cd "$folder" || exit 2
+    steps
+    exit 0
+  )
+  case $? in
+    0) passed=$((passed + 1));;
+    ${SHOWS}) echo "The failure shows, in attempt $attempt. The logs are in $folder."; exit 1;;
+  esac
+  rm -rf "$folder"
+done
+((2 * passed > attempts)) || { echo "Only $passed of $attempts attempts came to their end."; exit 2; }
+echo "The failure does not show, in $passed attempts."`;
