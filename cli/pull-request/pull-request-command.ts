@@ -10,12 +10,12 @@ import {requireSupervisor} from '../../cluster/engines/binary/build-file.ts';
 import {carriedAccepts} from '../../commands/pull-request/carried-accepts.ts';
 import {type Change, hasCode, readChange} from '../../commands/pull-request/change.ts';
 import {type CiJob, ciJobOf} from '../../commands/pull-request/ci-job.ts';
-import {type BuildCommand, BuildInterrupted, Worktree} from '../../commands/pull-request/worktree.ts';
 import {CAUSES_FOLDER} from '../../explain/save-explanation.ts';
 import type {Build} from '../../history/overrides.ts';
 import {logLine} from '../../reports/campaign/log-line.ts';
 import {counted} from '../../reports/format.ts';
 import {BUILDS_FOLDER, type BuildFiles, haveSamePrograms, keepBuild} from '../../runs/baseline/build-copies.ts';
+import {type BuildCommand, BuildInterrupted, Worktree} from '../../runs/bisect/worktree.ts';
 import {UNTESTED_CHANGE} from '../../runs/causes/names.ts';
 import {AcceptedFailures, readAccepted} from '../../runs/results/accepted-failures.ts';
 import {endsByItself} from '../../runs/spec.ts';
@@ -166,12 +166,13 @@ async function ownBuilds({given, out, say, needsDriver}: Job, change: Change): P
   requireSupervisor('--build');
   const addDriver: BuildCommand['addDriver'] = async (file, signal) =>
     needsDriver ? useDriver({file}, {signal}) : {file};
-  const worktree = new Worktree(change);
+  const how = {command, built, addDriver};
+  const worktree = await Worktree.open(change);
   try {
     say('building the change');
-    const tested = await worktree.build('change', {command, built, addDriver});
+    const tested = await worktree.build({name: 'the change', commit: change.head, patch: change.uncommitted}, how);
     say('building the base');
-    const baseline = await worktree.build('base', {command, built, addDriver});
+    const baseline = await worktree.build({name: 'the base', commit: change.base}, how);
     const builds = kept([tested], baseline, true, out);
     return 'reason' in builds ? builds : {...builds, binary: [...older, ...builds.binary]};
   } finally {

@@ -7,13 +7,12 @@ import {readText} from '../../base/host/files.ts';
 import {askGit, git, gitBytes} from '../../base/host/git.ts';
 import {InputError} from '../../base/input-error.ts';
 import {GIT_DIFF_FORMAT} from '../../runs/baseline/change/source-diff.ts';
+import {commitOf, isShallowClone, UNSHALLOW} from '../../runs/bisect/history.ts';
+import type {Checkout} from '../../runs/bisect/worktree.ts';
 import type {CiJob} from './ci-job.ts';
 import {differsOnlyInComments, isNoCode} from './code-files.ts';
 
-export interface Change {
-  /** The top of the checkout, and the way from there to the current folder. */
-  readonly root: string;
-  readonly prefix: string;
+export interface Change extends Checkout {
   /** The hashes of both commits. */
   readonly base: string;
   readonly head: string;
@@ -58,23 +57,18 @@ export function hasCode({root, base, files}: Pick<Change, 'root' | 'base' | 'fil
   return files.some((file) => !isNoCode(file, command) && !isOfComments(file));
 }
 
-const commitOf = (root: string, ref: string): string | undefined =>
-  askGit(root, ['rev-parse', '--verify', '--quiet', '--end-of-options', `${ref}^{commit}`]);
-
 /** `given`: the value of --base. Throws InputError. */
 export function readChange(folder: string, given: string | undefined, ci: CiJob): Change {
   const root = git(folder, ['rev-parse', '--show-toplevel']);
   const head = commitOf(root, 'HEAD');
   if (head === undefined) throw new InputError(`${root} has no commit; run this command in a checkout of etcd`);
-  const isShallow = git(root, ['rev-parse', '--is-shallow-repository']) === 'true';
+  const isShallow = isShallowClone(root);
   const {ref, source} = targetOf(root, given, ci);
   const target = commitOf(root, ref);
   const base = target && askGit(root, ['merge-base', target, head]);
   if (base === undefined) {
     const problem = target === undefined ? `there is no commit ${ref}` : 'it has no commit in common with HEAD';
-    const solution = isShallow
-      ? 'this clone is shallow: run `git fetch --unshallow`, or set `fetch-depth: 0` in the workflow'
-      : 'fetch it, or name the branch that your change is for with --base';
+    const solution = isShallow ? UNSHALLOW : 'fetch it, or name the branch that your change is for with --base';
     throw new InputError(`${source}: ${problem}; ${solution}`);
   }
   const log = git(root, ['log', '-z', '--no-show-signature', '--format=%h %B', `${base}..${head}`]).split('\0');
