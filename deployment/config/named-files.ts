@@ -25,6 +25,8 @@ export class NamedFiles implements Surroundings {
   readonly missingFiles: string[] = [];
   readonly notRead: Unread[] = [];
   readonly commands: SideCommand[] = [];
+  /** The values of the Secrets that the member reads. Never print them. */
+  readonly secrets: string[] = [];
   private readonly main: ConfigFile;
   private readonly free: readonly ConfigFile[];
   private readonly mayRead: boolean;

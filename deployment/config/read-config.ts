@@ -37,6 +37,7 @@ import {merged, readScript} from './read-process.ts';
 import {readUnit} from './read-unit.ts';
 import {configFileOf, countingSettings, isOn, isOwnSetting} from './rules.ts';
 import {probedPaths, unreadCommands} from './side-commands.ts';
+import {withoutStraySecrets} from './stray-secrets.ts';
 import {commandsOf} from './words.ts';
 
 /** `more`: texts that are not in a file. Throws InputError. */
@@ -291,7 +292,7 @@ function memberOf(
   const main = files[0] as ConfigFile;
   const keysAt = configFileOf(contents.settings);
   const keys = keysAt === undefined ? [] : readConfigFile(around.require('config-file', keysAt.value, keysAt)).settings;
-  const settings = [...contents.settings, ...keys];
+  const settings = withoutStraySecrets([...contents.settings, ...keys], named.secrets);
   const counting = countingSettings(settings);
   for (const setting of counting.filter(
     ({name, isUnknown}) => isUnknown && flagNamed(name) !== undefined && !isOwnSetting(name),

@@ -222,13 +222,15 @@ class PodContainer {
     if (found === undefined) return undefined;
     const {tree, node} = found;
     this.files.use(tree.file);
-    return ['data', 'stringData'].flatMap((field) =>
+    const entries = ['data', 'stringData'].flatMap((field) =>
       tree.pairs(tree.at(node, field), key).map(({key: name, word}): Variable => {
         const isEncoded = kind === 'Secret' && field === 'data';
         if (!isEncoded) return {...inShape(word, kind === 'Secret' ? undefined : 'pair'), name, file: tree.file};
         return {...word, name, text: Buffer.from(word.text, 'base64').toString(), span: undefined};
       }),
     );
+    if (kind === 'Secret') this.files.secrets.push(...entries.map(({text}) => text));
+    return entries;
   }
 
   /** `suffix`: of the field that names it. */
