@@ -2,13 +2,15 @@ import {mkdtempDisposableSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
-import {problemsOfLaterReleases} from './unknown-flags.ts';
+import {onOwnRelease, problemsOfLaterReleases} from './unknown-flags.ts';
 
 function problemsWith(script) {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'etcdsim-flags-'));
   const file = join(folder.path, 'etcd');
   writeFileSync(file, `#!/bin/sh\n${script}\n`, {mode: 0o755});
-  return problemsOfLaterReleases(['3.99.0'], [], [{name: 'max-wals', text: '5'}], [['3.99.0', {file}]]);
+  return problemsOfLaterReleases(['3.99.0'], {configs: [], flags: {'max-wals': '5'}, dropped: []}, [
+    ['3.99.0', {file}],
+  ]);
 }
 
 test('the binary of an unknown release decides whether it has a flag', () => {
@@ -21,4 +23,22 @@ test('the binary of an unknown release decides whether it has a flag', () => {
 
 test('a binary that crashes has accepted nothing', () => {
   expect(() => problemsWith('kill -9 $$')).toThrow('has not said whether it knows --max-wals');
+});
+
+const NEW_FLAGS = {'feature-gates': 'OnlyInTheFuture=true', 'max-wals': '5'};
+
+test('no table rejects --flags of an unknown release', () => {
+  expect(onOwnRelease([], NEW_FLAGS, '3.99.0', [], false)).toMatchObject({
+    flags: {'max-wals': '5'},
+    problems: [],
+    unjudged: [{name: 'unknown-release-3.99.0', text: expect.stringMatching(/^--flags: .* --feature-gates/)}],
+  });
+});
+
+test('on the way back, a known release rejects what only the unknown one may have', () => {
+  const own = onOwnRelease([], NEW_FLAGS, '3.99.0', [], false);
+  expect(problemsOfLaterReleases(['3.99.1'], own, [])).toEqual([]);
+  expect(problemsOfLaterReleases(['3.7.5'], own, [])).toMatchObject([
+    {what: expect.stringMatching(/^etcd 3.7.5 does not start .*unrecognized feature gate/), needsOtherFile: true},
+  ]);
 });

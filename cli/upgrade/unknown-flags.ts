@@ -4,9 +4,10 @@ import {spawnSync} from 'node:child_process';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import {nameOfUnknown} from '../../commands/upgrade/unknown-releases.ts';
-import {type MemberConfig, placeOf, type Unjudged} from '../../deployment/config/member-config.ts';
+import {type ConfigSetting, type MemberConfig, placeOf, type Unjudged} from '../../deployment/config/member-config.ts';
 import type {RestartProblem} from '../../deployment/config/restart-problems.ts';
 import {readingOf} from '../../deployment/config/rules.ts';
+import type {UserFlags} from '../../deployment/steps/flags.ts';
 import {type FlagForm, formsIn, formsOf} from '../../server-core/release/flag-forms.ts';
 import {numbersOf} from '../../server-core/release/release.ts';
 import {isNewerThanTables, modelOf} from '../../server-core/release/released.ts';
@@ -35,7 +36,22 @@ function refusalBy(file: string, {name, text}: FlagForm): string | undefined {
   throw new InputError(printable(`${file}: has not said whether it knows --${name}; try that flag with --version`));
 }
 
-const flagsIn = ({settings}: MemberConfig): FlagForm[] =>
+const OPTION = '--flags';
+
+const settingsOf = (flags: UserFlags): ConfigSetting[] =>
+  Object.entries(flags).map(([name, value]) => ({
+    source: 'flag',
+    written: `--${name}`,
+    name,
+    value,
+    path: OPTION,
+    line: 1,
+    span: undefined,
+  }));
+
+const whereIs = (setting: ConfigSetting): string => (setting.path === OPTION ? OPTION : placeOf(setting));
+
+const flagsIn = (settings: readonly ConfigSetting[]): FlagForm[] =>
   settings.filter(({source}) => source === 'flag').flatMap(({name, value}) => formsOf({[name]: value}));
 
 function problemsOn(release: string, file: string, forms: readonly FlagForm[]): RestartProblem[] {
@@ -48,55 +64,90 @@ function problemsOn(release: string, file: string, forms: readonly FlagForm[]): 
   });
 }
 
-export interface OnUnknownRelease {
-  /** Without the settings that the model would reject. */
-  readonly configs: readonly MemberConfig[];
+interface Judged {
+  /** The settings that the model would reject. No run has them. */
+  readonly dropped: readonly ConfigSetting[];
   readonly problems: readonly RestartProblem[];
   readonly unjudged: readonly Unjudged[];
 }
 
-/** `present`: the release of the members whose files name none. `isChanged`: these are the files after a change. */
+export interface OnUnknownRelease extends Judged {
+  /** Without `dropped`. */
+  readonly configs: readonly MemberConfig[];
+  readonly flags: UserFlags;
+}
+
+function judged(
+  settings: readonly ConfigSetting[],
+  release: string | undefined,
+  builds: Builds,
+  isChanged: boolean,
+): Judged {
+  if (release === undefined || !isNewerThanTables(release)) return {dropped: [], problems: [], unjudged: []};
+  const rejected = readingOf(settings, release).remarks.filter(({effect}) => effect === 'rejected');
+  const file = fileOf(release, builds);
+  // A binary has judged only the names of flags and gates, and not what a change of them does.
+  const open = rejected.filter(
+    ({setting, message = ''}) =>
+      file === undefined || isChanged || setting.source !== 'flag' || !/not defined|unrecognized/.test(message),
+  );
+  return {
+    dropped: rejected.map(({setting}) => setting),
+    problems: file === undefined ? [] : problemsOn(release, file, flagsIn(settings)),
+    unjudged: open.map(({setting}) => ({
+      name: nameOfUnknown(release),
+      text: `${whereIs(setting)}: ${modelOf(release)} would not start with ${setting.written}, and this etcdsim does not know ${release}`,
+    })),
+  };
+}
+
+/**
+ * `own`: the flags of --flags. `present`: their release, and that of the members whose files name none. `isChanged`: these
+ * are the files after a change.
+ */
 export function onOwnRelease(
   given: readonly MemberConfig[],
+  own: UserFlags,
   present: string | undefined,
   builds: Builds,
   isChanged: boolean,
 ): OnUnknownRelease {
-  const all = given.map((config): OnUnknownRelease => {
-    const {release = present} = config;
-    if (release === undefined || !isNewerThanTables(release)) return {configs: [config], problems: [], unjudged: []};
-    const rejected = readingOf(config.settings, release).remarks.filter(({effect}) => effect === 'rejected');
-    const settings = config.settings.filter((one) => !rejected.some(({setting}) => setting === one));
-    const file = fileOf(release, builds);
-    const problems = file === undefined ? [] : problemsOn(release, file, flagsIn(config));
-    // A binary has judged only the names of flags and gates, and not what a change of them does.
-    const open = rejected.filter(
-      ({setting, message = ''}) =>
-        file === undefined || isChanged || setting.source !== 'flag' || !/not defined|unrecognized/.test(message),
-    );
-    const unjudged = open.map(({setting}) => ({
-      name: nameOfUnknown(release),
-      text: `${placeOf(setting)}: ${modelOf(release)} would not start with ${setting.written}, and this etcdsim does not know ${release}`,
-    }));
-    return {configs: [{...config, settings}], problems, unjudged};
-  });
+  const ofOwn = judged(settingsOf(own), present, builds, false);
+  const all = [ofOwn, ...given.map(({settings, release = present}) => judged(settings, release, builds, isChanged))];
+  const dropped = all.flatMap((one) => one.dropped);
+  const isKept = (setting: ConfigSetting): boolean => !dropped.includes(setting);
   return {
-    configs: all.flatMap(({configs}) => configs),
+    configs: given.map((one) => (one.settings.every(isKept) ? one : {...one, settings: one.settings.filter(isKept)})),
+    flags: Object.fromEntries(Object.entries(own).filter(([name]) => ofOwn.dropped.every((one) => one.name !== name))),
+    dropped,
     problems: all.flatMap(({problems}) => problems),
     unjudged: all.flatMap(({unjudged}) => unjudged),
   };
 }
 
-/** What the binaries of the releases that are still to come reject of these flags, after the changes that the steps make. */
+/** A known release needs no binary, and no run shows what it does with a setting that was dropped. */
+const problemsOnKnown = (release: string, dropped: readonly ConfigSetting[]): RestartProblem[] =>
+  dropped.flatMap((setting) =>
+    readingOf([setting], release)
+      .remarks.filter(({effect}) => effect === 'rejected')
+      .map(({message}) => {
+        const what = `etcd ${release} does not start with ${setting.written}: ${message}`;
+        const advice = `Correct or remove ${setting.written} (${whereIs(setting)}), because ${what}`;
+        return {condition: undefined, what, advice, needsOtherFile: true};
+      }),
+  );
+
+/** What the releases that are still to come reject of these settings, after the changes that the steps make. */
 export function problemsOfLaterReleases(
   releases: readonly string[],
-  configs: readonly MemberConfig[],
-  own: readonly FlagForm[],
+  {configs, flags, dropped}: Pick<OnUnknownRelease, 'configs' | 'flags' | 'dropped'>,
   builds: Builds,
 ): RestartProblem[] {
-  return releases.filter(isNewerThanTables).flatMap((release) => {
+  const forms = flagsIn([...configs.flatMap(({settings}) => settings), ...settingsOf(flags)]);
+  return releases.flatMap((release) => {
+    if (!isNewerThanTables(release)) return problemsOnKnown(release, dropped);
     const file = fileOf(release, builds);
-    const forms = [...configs.flatMap(flagsIn), ...own].flatMap((form) => formsIn(release, form));
-    return file === undefined ? [] : problemsOn(release, file, forms);
+    const kept = forms.flatMap((form) => formsIn(release, form));
+    return file === undefined ? [] : problemsOn(release, file, [...kept, ...flagsIn(dropped)]);
   });
 }

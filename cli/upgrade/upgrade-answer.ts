@@ -28,7 +28,6 @@ import type {LiveCluster} from '../../deployment/examination/live/read-cluster.t
 import {decisiveFlags, type UserFlags} from '../../deployment/steps/flags.ts';
 import {stagesFrom} from '../../deployment/steps/route.ts';
 import {stagesRun} from '../../deployment/steps/walk.ts';
-import {formsOf} from '../../server-core/release/flag-forms.ts';
 import {parseJobs} from '../options/jobs.ts';
 import {parseSeedsOrCount, type SeedRange, seedsText} from '../options/values.ts';
 import {onOwnRelease, problemsOfLaterReleases} from './unknown-flags.ts';
@@ -101,21 +100,27 @@ async function questionWithChange(
 export async function ask(typed: UpgradeGiven, read: ClusterInputs): Promise<Asked> {
   const {builds, live} = read;
   const names = builds.map(([release]) => release);
-  const {given, notes: releaseNotes} = withExactReleases(typed, read.change?.before ?? read.configs, names, live);
+  const {given: exact, notes: releaseNotes} = withExactReleases(
+    typed,
+    read.change?.before ?? read.configs,
+    names,
+    live,
+  );
+  const own = ownFlags(exact);
+  const ofUnknown = onOwnRelease(read.configs, own, exact.from, builds, read.change?.ofFiles.isSame === false);
+  const {configs, flags} = ofUnknown;
+  const words = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
+  const given = words.length === Object.keys(own).length ? exact : {...exact, flags: words.join(' ')};
   const seeds = parseSeedsOrCount(given.seeds ?? '1', SEEDS_MAX);
   const threadCount = parseJobs(given.jobs);
   const isReleaseOfFiles = read.isInFleet === true || (live === undefined && isReleaseLeftOpen(typed));
-  const {configs, ...ofUnknown} = onOwnRelease(read.configs, given.from, builds, read.change?.ofFiles.isSame === false);
   const change = read.change && {...read.change, after: configs};
   const inputs = {...read, configs, change};
   const found = await questionWithChange(given, inputs, {live, binaries: names, typedTo: typed.to, isReleaseOfFiles});
   const later = stagesFrom(found.upgrade.route, found.upgrade.now)
     .slice(1)
     .map(({release}) => release);
-  const ofBinaries = [
-    ...ofUnknown.problems,
-    ...problemsOfLaterReleases(later, configs, formsOf(ownFlags(given)), builds),
-  ];
+  const ofBinaries = [...ofUnknown.problems, ...problemsOfLaterReleases(later, ofUnknown, builds)];
   const question = {
     ...found,
     problems: [...new Map(ofBinaries.map((one) => [one.what, one])).values(), ...(found.problems ?? [])],

@@ -4,8 +4,6 @@ import {InputError} from '../../base/input-error.ts';
 import type {ClusterFacts} from '../../deployment/data/cluster-facts.ts';
 import type {UserData} from '../../deployment/data/user-data.ts';
 import {readUserInputs} from '../../deployment/data/user-inputs.ts';
-import {minorOf} from '../../server-core/release/release.ts';
-import {isNewerThanTables, modelOf} from '../../server-core/release/released.ts';
 
 /** Options as typed by the user. Directories are separated by commas. */
 export interface DataGiven {
@@ -31,17 +29,12 @@ export function readGivenData(given: DataGiven, context: Context): Promise<UserD
   const {dataDir, walDir, snapshot} = given;
   if (snapshot !== undefined && given.members !== undefined)
     throw new InputError('--members and --snapshot cannot be combined: the snapshot contains it');
-  const model = from !== undefined && isNewerThanTables(from) ? modelOf(from) : from;
-  if ((dataDir ?? snapshot) !== undefined && model !== from && minorOf(model ?? '') !== minorOf(from ?? ''))
-    throw new InputError(
-      `this etcdsim cannot simulate the data of etcd ${from}; ask without --data-dir and --snapshot`,
-    );
   const configuredWalDirs = context.configuredWalDirs.filter(
     (dir): dir is string => typeof dir === 'string' && dir !== '',
   );
   return readUserInputs(
     {dataDirs: pathsOf(dataDir), walDirs: pathsOf(walDir), configuredWalDirs, snapshot, known},
-    model,
+    from,
     next,
   );
 }

@@ -1,5 +1,6 @@
 // What `upgrade` makes of the state that it finds, before any run.
 import {expect, test} from 'vitest';
+import {filesOf, happen, save} from '../../commands/recover/testing/outages.ts';
 import {answerWithoutRuns} from '../../commands/upgrade/answer.ts';
 import {verdictOf} from '../../commands/upgrade/document/verdict.ts';
 import {stepsIn} from '../../commands/upgrade/plan/plan-of.ts';
@@ -102,7 +103,18 @@ test.each([
   expect(withStates(passed, [{kind: 'stale-term', severity: 'note'}]).safety).toBe(safety);
 });
 
-test('data of a minor release that is not known is refused with a step that works', async () => {
-  const given = {from: '3.8.0-alpha.0', to: '3.7.5', by: 'in-place', dataDir: 'copy'};
-  await expect(questionOf(given, [])).rejects.toThrow('ask without --data-dir');
+test('data of a minor release that is not known is read with --from', async () => {
+  const saved = {};
+  await happen({members: 1, release: '3.7.5'}, async ({cluster, client}) => {
+    await client.put('k', 'v');
+    await cluster.members[0].stop();
+    saved.m1 = filesOf(cluster.members[0]);
+  });
+  for (const [path, bytes] of saved.m1)
+    if (path.endsWith('/db'))
+      saved.m1.set(path, Buffer.from(Buffer.from(bytes).toString('latin1').replaceAll('3.7.0', '3.8.0'), 'latin1'));
+  const given = {to: '3.8.1', by: 'in-place', dataDir: `${save(saved)}/m1`};
+  await expect(questionOf(given, [])).rejects.toThrow('give the release of its members with --from');
+  const {upgrade} = await questionOf({...given, from: '3.8.0-alpha.0'}, []);
+  expect([upgrade.now, upgrade.data.length]).toEqual(['3.8.0-alpha.0', 1]);
 });

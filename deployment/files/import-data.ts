@@ -12,6 +12,7 @@ import type {Survey} from '../../server-core/datadir/inspect.ts';
 import {kindOf, surveyFiles} from '../../server-core/datadir/inspect.ts';
 import {purged} from '../../server-core/datadir/purged.ts';
 import {minorsFrom} from '../../server-core/release/ledger/release-set.ts';
+import {isNewerThanTables} from '../../server-core/release/released.ts';
 import {DamagedDir, startsOn} from './damaged-dir.ts';
 import type {NamedFiles, UserFiles} from './data-dir-files.ts';
 import {DATA_DIR, stepsWith} from './data-dir-files.ts';
@@ -49,8 +50,10 @@ export function importAll(
   given: ImportOptions,
   next: readonly string[] = [],
 ): {sources: Source[]; release: string} {
+  // An upgrade can start from a release that the tables lack, because its answer says that this was not tried.
+  const newer = next.length === 0 ? [] : [given.release ?? ''].filter(isNewerThanTables);
+  const now = given.release === undefined ? [] : [releaseNamed(given.release, '--release', 'v3', newer)];
   // Those that an upgrade adds to its route are the newest of their minor.
-  const now = given.release === undefined ? [] : [releaseNamed(given.release, '--release', 'v3')];
   const readers = next.length === 0 ? undefined : [...now, ...next];
   const named = read.map((one) => {
     stepsWith(one.path, one.files);
@@ -71,8 +74,7 @@ export function importAll(
     throw new InputError(`${snapshot.path}: a snapshot file is imported alone`);
   if (snapshot === undefined) refuseRestoreOptions(given);
   const names = Array.from({length: given.members ?? 1}, (_, i) => `m${i + 1}`);
-  const release =
-    given.release === undefined ? releaseFor(first.path, first, next) : releaseNamed(given.release, '--release', 'v3');
+  const release = now[0] ?? releaseFor(first.path, first, next);
   const base = {
     release,
     dataDir: DATA_DIR,
@@ -140,7 +142,8 @@ function releaseFor(path: string, source: NamedFiles, next: readonly string[]): 
     throw new InputError(`${first.file}: offset ${first.offset}: ${first.reason}`);
   const version = db?.content.clusterVersion;
   if (!version) throw new InputError(`${path}: its cluster version is unknown; pass --release`);
-  throw new InputError(`${path}: its cluster version is ${version}, and this etcdsim cannot simulate such data`);
+  const advice = next.length === 0 ? '' : '; give the release of its members with --from';
+  throw new InputError(`${path}: its cluster version is ${version}, which this etcdsim does not know${advice}`);
 }
 
 /** The default release of the cluster version, which the database has, and up to 3.6 also each snapshot. */
