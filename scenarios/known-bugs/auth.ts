@@ -239,4 +239,28 @@ export const AUTH_BUGS = {
     sources: '#15294; auth/store.go: RoleGrantPermission',
     case: 'empty-permission-range-15294',
   },
+  '23013': {
+    title: 'A user who may use one key can reach all keys after it',
+    releases: '3.0-3.4, 3.5.0-3.5.36, 3.6.0-3.6.17, 3.7.0-3.7.4',
+    affects:
+      'Clusters with authentication and users that do not trust each other. It needs a request that is encoded by hand.',
+    workaround: 'Upgrade to 3.5.37, 3.6.18, 3.7.5 or newer.',
+    story:
+      'A range_end that is present but empty meant a single key to the permission check, and an open range to the store. Now it means a single key to both.',
+    sources: '#23013 #23024 #22867 #23026; etcdserver/txn: mkGteRange',
+    notShown: 'The model does not tell an empty field from an absent one.',
+  },
+  '23137': {
+    title: "The JSON gateway can run a request without credentials as the user of the member's certificate",
+    releases: '3.2-3.4, 3.5.0-3.5.37, 3.6.0-3.6.18, 3.7.0-3.7.5',
+    affects:
+      "Clusters with authentication, --client-cert-auth and the gateway, if the common name of a member's certificate is a user.",
+    workaround:
+      "Set --enable-grpc-gateway=false, or have no user with the common name of a member's certificate. The fix is merged, and in no release yet.",
+    story:
+      "The gateway connects to its member with that member's certificate. The member recognised such calls only by a header that the gateway made from the caller's Accept. Now the gateway marks every call.",
+    sources: '#23137 #23150 #23151 #23152; embed/serve.go: registerGateway; auth/store.go: AuthInfoFromTLS',
+    notShown: 'The model has no TLS.',
+    isOpen: true,
+  },
 } as const satisfies KnownBugs;

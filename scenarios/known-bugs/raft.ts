@@ -209,4 +209,15 @@ export const RAFT_BUGS = {
     sources: '#13514 #13501; etcdserver/backend.go: recoverSnapshotBackend',
     case: 'exit-after-snapshot-13494',
   },
+  '22652': {
+    title: 'A leader that has removed itself can serve stale reads',
+    releases: '3.5.0-3.5.35, 3.6-',
+    mayBeOlder: true,
+    affects: 'Clients that still read from the leader of two members while it is removed.',
+    workaround: 'Let the member that stays lead before the other one leaves. Only 3.5 has the fix, from 3.5.36 on.',
+    story:
+      'With one voter left, raft confirmed a read without asking anybody, although that voter was the other member. Now the leader must be that voter.',
+    sources: '#22652, etcd-io/raft#534; raft/raft.go: stepLeader',
+    notShown: 'The model has the behaviour from before the fix in all releases.',
+  },
 } as const satisfies KnownBugs;

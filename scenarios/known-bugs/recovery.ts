@@ -47,6 +47,18 @@ export const RECOVERY_BUGS = {
     sources: '#20009 #20071 #20339 #20893; etcdserver/raft.go: restartAsStandaloneNode',
     case: 'forced-cluster-keeps-members-20071',
   },
+  '22655': {
+    title: 'After --force-new-cluster, a member whose database is ahead of its WAL never starts again',
+    releases: '3.5.22-3.5.35, 3.6.1-3.6.16, 3.7.0-3.7.3',
+    affects:
+      'Disaster recovery with --force-new-cluster, on a member whose WAL lacks entries that it has applied: `state.commit … is out of range`.',
+    workaround: copyFirst(
+      'Restore the cluster from the database of that member. 3.5.36, 3.6.17 and 3.7.4 refuse the forced start before they write anything.',
+    ),
+    story: 'The fix of #14009 raised the commit index to that of the database, even beyond the last entry of the WAL.',
+    sources: '#22646 #22655 #22685 #22686 #22688; etcdserver/bootstrap.go: bootstrapWALFromSnapshot',
+    notShown: 'The model has the behaviour from before the fix in all releases.',
+  },
   '16028': {
     title: 'After a restore, caches keep old data for ever',
     releases: '3.0-',

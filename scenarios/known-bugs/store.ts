@@ -214,4 +214,15 @@ export const STORE_BUGS = {
     sources: '#6145; mvcc/kvstore.go: rangeKeys',
     case: 'count-with-limit-6145',
   },
+  '23098': {
+    title: 'A power cut after a defragmentation can bring back the old database',
+    releases: '3.0-3.4, 3.5.0-3.5.36, 3.6.0-3.6.17, 3.7.0-3.7.4',
+    affects:
+      'Members that lose power soon after a defragmentation. They can restart on the old file, which lacks the writes since then.',
+    workaround: 'Upgrade to 3.5.37, 3.6.18, 3.7.5 or newer. Until then, run `sync` after each defragmentation.',
+    story:
+      'The new file was synced and renamed over the old one, but their directory was not synced, so the rename was not durable.',
+    sources: '#22999 #23098 #23097 #23096; storage/backend/backend.go: defrag',
+    notShown: 'The model has the same defragmentation before and after the fix.',
+  },
 } as const satisfies KnownBugs;

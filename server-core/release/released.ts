@@ -71,7 +71,10 @@ export const ALL_RELEASES = `${OLDEST_MINOR}-${NEWEST_MINOR}`;
 export const ALL_CHANGES: readonly Change[] = [...Object.values(LEDGER), ERA_CHANGES].flatMap(Object.values);
 
 /** Ids of changes that a build can name: `3.5.2+13766`. */
-const FIXABLE: ReadonlySet<string> = new Set(ALL_CHANGES.flatMap(idsOf));
+const NAMEABLE: ReadonlySet<string> = new Set(ALL_CHANGES.flatMap(idsOf));
+const FIXABLE: ReadonlySet<string> = new Set(
+  ALL_CHANGES.filter((one) => one.notSimulated === undefined).flatMap(idsOf),
+);
 
 const PLAYABLE: readonly Released[] = RELEASED.filter(({minor}) => PLAYABLE_MINORS.includes(minor));
 
@@ -80,7 +83,7 @@ export function isReleased(release: string): boolean {
   return BY_RELEASE.has(release);
 }
 
-/** Can a build have the fix of this known bug alone? */
+/** Can a simulated member have the fix of this known bug alone? */
 export const isFixable = (id: string): boolean => FIXABLE.has(id);
 
 /** Is it a release whose minor is supported, or a build of one with fixes? */
@@ -172,7 +175,7 @@ export const memberReleaseProblem = (build: string, taken?: TakenReleases): stri
 
 function fixProblem(build: string): string | undefined {
   const release = versionOf(build);
-  const unknown = fixesOf(build).find((id) => !isFixable(id));
+  const unknown = fixesOf(build).find((id) => !NAMEABLE.has(id));
   return unknown === undefined
     ? undefined
     : `'+${unknown}': there is no known bug ${unknown}; '${release}+13766' is ${release} with the fix of #13766`;
