@@ -359,3 +359,11 @@ test('a forced start whose database is ahead of the WAL is not blamed on the dis
   });
   expect(await idsFor([saved(`${line}\n`)])).toEqual(['forced-beyond-wal']);
 });
+
+test('before the fix of #22655, the panic is blamed on a forced start only if the log shows one', async () => {
+  const forced = json('info', 'forcing restart member', {'commit-index': 52});
+  const panic = 'panic: 8e9e05c52164694d state.commit 83 is out of range [0, 52]';
+  const idsOf = (...lines) => idsFor([saved(`${lines.join('\n')}\n`)], {release: '3.7.3'});
+  expect(await idsOf(forced, panic)).toEqual(['forced-beyond-wal']);
+  expect(await idsOf(panic)).toEqual(['damaged-wal']);
+});

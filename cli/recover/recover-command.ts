@@ -21,6 +21,7 @@ import type {VerdictKind} from '../../history/verdict.ts';
 import {releaseNamed} from '../../library/file/release-range.ts';
 import type {OutageState, RecoveryAnswer} from '../../reports/recover/recovery-answer.ts';
 import {answerLines, stateLines, verdictLines} from '../../reports/recover/text.ts';
+import {leavesLearnerBroken} from '../../reports/recover/words.ts';
 import {tellExitCode} from '../exit-code.ts';
 import {buildsAt} from '../options/binary-option.ts';
 import {folderForFiles} from '../output/files-folder.ts';
@@ -152,5 +153,5 @@ export async function recoverCommand(paths: readonly string[], given: RecoverGiv
   if (page !== undefined) await writeRecoveryPage(page, answer, given.json === true, runbook && scriptOf(runbook));
   const count = answer.recoveries.filter(({result}) => result === 'works').length;
   const ofRecoveries = {count, lack: 'no recovery has worked on the copies', advice: 'add a backup'};
-  return tellExitCode(conclude(VERDICTS[answer.verdict], ofRecoveries));
+  return tellExitCode(conclude(leavesLearnerBroken(answer) ? 'violation' : VERDICTS[answer.verdict], ofRecoveries));
 }

@@ -69,9 +69,11 @@ function isBeforeLastExit({lastLines}: Sighting, stories: Evidence['stories']): 
 export function cluesOf(
   {phrases, isMessage, stories}: Evidence,
   {fatal, other, received}: Signature,
-  {decisive = [], other: usual = [], weak = [], stuck = [], until = [], except = [], exceptLog}: Reported,
+  reported: Reported,
   isBug: boolean,
 ): Clue[] {
+  const {decisive = [], other: usual = [], weak = [], stuck = [], until = [], except = [], exceptLog} = reported;
+  const {decisiveInContext = [], context = []} = reported;
   const isFollowedBy = ({lastLines}: Sighting, later: readonly string[]): boolean =>
     [...lastLines].every(([source, last]) =>
       later.some((phrase) => (phrases.get(phrase)?.lastLines.get(source) ?? 0) > last),
@@ -113,6 +115,8 @@ export function cluesOf(
       const seen = phrases.get(typeof given === 'string' ? given : given[0]);
       if (seen !== undefined && !isFollowedBy(seen, until)) add(given, () => weight);
     }
+  const hasContext = ({source}: Sample): boolean => context.some((one) => phrases.get(one)?.lastLines.has(source));
+  for (const given of decisiveInContext) add(given, (sample) => (hasContext(sample) ? WEIGHTS.decisive : 0));
   for (const [phrase, pattern] of stuck)
     if (isStuck(phrases.get(phrase)?.samples ?? [], pattern)) add(phrase, () => WEIGHTS.other);
   return [...clues.values()];

@@ -63,10 +63,12 @@ export const BUG_TRAITS: Readonly<Record<string, BugTraits>> = {
 
 export const phrasesOf = ({fatal, other, received}: Signature): string[] => [...fatal, ...other, ...received];
 
-const reportedPhrases = ({decisive, other, weak, stuck, until, exceptLog, context}: Reported = {}): string[] =>
-  [decisive, other, weak, stuck, until, exceptLog, context].flatMap((list = []) =>
+function reportedPhrases(reported: Reported = {}): string[] {
+  const {decisive, decisiveInContext, other, weak, stuck, until, exceptLog, context} = reported;
+  return [decisive, decisiveInContext, other, weak, stuck, until, exceptLog, context].flatMap((list = []) =>
     list.map((one) => (typeof one === 'string' ? one : one[0])),
   );
+}
 
 export const allPhrases = ({troubles, bugs}: Signatures): string[] => [
   ...new Set([

@@ -60,6 +60,8 @@ export interface Reported {
   /** They count like the words of an exit. */
   readonly decisive?: readonly ReportedPhrase[];
   readonly other?: readonly ReportedPhrase[];
+  /** They are decisive only in a log that also has one of the phrases of `context`. */
+  readonly decisiveInContext?: readonly ReportedPhrase[];
   /** They count if there is little else. */
   readonly weak?: readonly ReportedPhrase[];
   /** They count only if several of their entries agree in what the pattern finds, which shows that nothing moves. */

@@ -1,9 +1,9 @@
 // commands/recover/advice.ts: what the operator should know besides the loss: what is missing, what was deleted, and why nothing works.
 import {describeBytes} from '../../base/byte-string.ts';
-import {committedIn, databaseOf, type Input} from '../../deployment/examination/inputs/inputs.ts';
+import {databaseOf, type Input} from '../../deployment/examination/inputs/inputs.ts';
 import type {ClusterState} from '../../deployment/examination/states/state.ts';
 import {acknowledgedIn} from '../../deployment/examination/stored/acknowledged.ts';
-import {lacksInput} from '../../deployment/examination/stored/members.ts';
+import {type ListedMember, lacksInput} from '../../deployment/examination/stored/members.ts';
 import {word} from '../../deployment/plan/lines.ts';
 import {counted, grouped, listed} from '../../reports/format.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
@@ -27,18 +27,8 @@ export function missingAdvice({machines}: Outage): string[] {
   return [`${giving} If ${whose} gone for good, add --without ${word(names.join())}.`];
 }
 
-/** A learner that has started has committed entries. Without any, it has lost its directory, and raft ends it at each start. */
-export function learnerAdvice({inputs, listed: members}: Outage): string[] {
-  const emptied = inputs.filter((input) => input.kind !== 'backup' && committedIn(input) === 0);
-  return members
-    .filter(
-      ({id, isLearner, isUnstarted}) => isLearner && !isUnstarted && emptied.some(({log}) => log?.memberId === id),
-    )
-    .map(
-      ({id, name}) =>
-        `The learner ${name} has lost its data, and exits at each start. Run \`etcdctl member remove ${id}\`, and add it again on an empty directory.`,
-    );
-}
+export const learnerAdvice = ({id, name}: ListedMember): string =>
+  `The learner ${name} has lost its data, and exits at each start. Run \`etcdctl member remove ${id}\`, and add it again on an empty directory.`;
 
 /** The proof can rest on a log that is behind, which an old copy would look like. */
 export function behindAdvice({history, old, log, listed: members, machines, acknowledged}: Outage): string[] {

@@ -1,6 +1,6 @@
 // Outages of simulated clusters: which recovery comes first, what it loses, and when that is provably nothing.
 import {beforeAll, describe, expect, test} from 'vitest';
-import {chosenIn, stateText} from '../../reports/recover/words.ts';
+import {chosenIn, startText, stateText, verdictText} from '../../reports/recover/words.ts';
 import {changed, cutAt, zeroedAt} from './testing/damage.ts';
 import {answerFor, filesOf, happen, without} from './testing/outages.ts';
 
@@ -368,8 +368,10 @@ test('a learner that has lost its directory needs a repair', async () => {
     await cluster.sleep('2s');
     saved.m2 = filesOf(m2);
   });
-  const {isHealthy, advice} = await answerFor(saved);
-  expect([isHealthy, advice[0]]).toEqual([false, expect.stringContaining('The learner m2 has lost its data')]);
+  const answer = await answerFor(saved);
+  expect([verdictText(answer), answer.brokenLearners]).toEqual(['A LEARNER NEEDS REPAIR.', ['m2']]);
+  expect(answer.advice[0]).toContain('The learner m2 has lost its data');
+  expect(answer.inputs.map(startText)).toEqual(['would start', 'would not work']);
 });
 
 test('a backup with the same ids from another life of the cluster is not put under the log', async () => {

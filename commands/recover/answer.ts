@@ -21,7 +21,7 @@ import {
 } from './advice.ts';
 import {divergenceOf, otherChoices} from './choices.ts';
 import {type Outage, readablePartsOf, sideNamed} from './outage.ts';
-import {inputStateOf} from './outage-state.ts';
+import {emptiedLearnerOf, inputStateOf} from './outage-state.ts';
 import {type Instructions, stepsOf} from './plan/instructions.ts';
 import {type RecoveriesOptions, type Recovery, recoveriesOf} from './recoveries.ts';
 import {Reference} from './reference.ts';
@@ -74,16 +74,20 @@ const isHealthy = ({wrongBinary, states, machines, decision}: Outage, {steps, sh
   !states.some(({kind}) => kind === 'forced' || kind === 'wrong-release') &&
   !machines.some(hasUnusedWal);
 
-type ChosenParts = Pick<RecoveryAnswer, 'isHealthy' | 'advice'> & Instructions;
+type ChosenParts = Pick<RecoveryAnswer, 'isHealthy' | 'brokenLearners' | 'advice'> & Instructions;
 
 function partsFor(outage: Outage, reference: Reference, chosen: Recovery, best: Recovery): ChosenParts {
   const deletions = deletionsOf(outage, reference, chosen);
   const endsHistory = chosen.shown.revisions === 'raised' || cleaningIn(chosen.steps)?.freesSpace === true;
   const readable = deletions.filter(({isReadable}) => isReadable && !endsHistory);
+  // A cluster that is restored or forced has no learners.
+  const keepsMembers = !chosen.steps.some(({kind}) => kind === 'restore' || kind === 'force-in-place');
+  const broken = keepsMembers ? outage.inputs.flatMap((input) => emptiedLearnerOf(outage, input) ?? []) : [];
   return {
-    isHealthy: isHealthy(outage, chosen) && learnerAdvice(outage).length === 0,
+    isHealthy: isHealthy(outage, chosen) && broken.length === 0,
+    ...(broken.length > 0 && {brokenLearners: broken.map(({name}) => printable(name))}),
     advice: [
-      ...learnerAdvice(outage),
+      ...broken.map(learnerAdvice),
       ...(best !== chosen && isHealthy(outage, best) ? [NOT_NEEDED] : []),
       ...binaryAdvice(outage),
       ...statesLeft(outage).map(stateText),

@@ -18,9 +18,18 @@ import type {Outage} from './outage.ts';
 const isRemovedFrom = (members: readonly ListedMember[], {log}: Input): boolean =>
   log !== undefined && members.every(({id}) => id !== log.memberId);
 
+/** A learner that has started has committed entries. Without any, it has lost its directory, and raft ends it at each start. */
+export const emptiedLearnerOf = ({listed: members}: Outage, input: Input): ListedMember | undefined =>
+  input.kind === 'backup' || committedIn(input) > 0
+    ? undefined
+    : members.find(({id, isLearner, isUnstarted}) => isLearner && !isUnstarted && input.log?.memberId === id);
+
 /** What only the other inputs show. */
-function problemsAmong({listed: members, log, history, inputs, old}: Outage, input: Input): string[] {
+function problemsAmong(outage: Outage, input: Input): string[] {
+  const {listed: members, log, history, inputs, old} = outage;
   const holder = holderOf(input, inputs);
+  if (emptiedLearnerOf(outage, input) !== undefined)
+    return ['this learner has lost its log, so it panics when the leader reaches it'];
   if (!history.includes(input) || input.log === undefined) return [];
   return [
     ...(isRemovedFrom(members, input) ? ['the cluster has removed this member'] : []),
@@ -40,7 +49,8 @@ export function inputStateOf(input: Input, outage: Outage | Pick<Outage, 'readab
   const exit = wrongBinary?.exits.get(input) ?? start?.exit;
   // It learns that from its first peer.
   const isRemoved = whole !== undefined && history.includes(input) && isRemovedFrom(whole.listed, input);
-  const works = start?.acceptsWrites === true && !isRemoved && exit === undefined;
+  const isEmptied = whole !== undefined && emptiedLearnerOf(whole, input) !== undefined;
+  const works = start?.acceptsWrites === true && !isRemoved && !isEmptied && exit === undefined;
   const hasEntries = log !== undefined && log.lastIndex > 0;
   const lacksNothing = ({log: all}: Outage): boolean => all.changeCount(all.sharedEnd(input), all.lastIndex) === 0;
   return {

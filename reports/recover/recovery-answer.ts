@@ -164,6 +164,8 @@ export interface RecoveryAnswer extends OutageState {
   readonly chosen?: string | undefined;
   /** Every member works as it is, so the chosen recovery only starts those that are down. */
   readonly isHealthy: boolean;
+  /** The names of learners that exit at each start, and that the steps do not repair. */
+  readonly brokenLearners?: readonly string[];
   /** Sentences about what else the operator should know first, such as a large deletion. */
   readonly advice: readonly string[];
   /** Of the chosen one. If there are none, a text says why, with a line for each paragraph. */

@@ -25,8 +25,13 @@ const HEADLINES: Readonly<Record<RecoveryAnswer['verdict'], string>> = {
 export const chosenIn = ({recoveries, chosen}: RecoveryAnswer): TriedRecovery | undefined =>
   recoveries.find(({name}) => name === chosen);
 
+/** A loss of writes comes first. */
+export const leavesLearnerBroken = ({verdict, brokenLearners}: RecoveryAnswer): boolean =>
+  verdict === 'loses-nothing' && brokenLearners !== undefined;
+
 export function verdictText(answer: RecoveryAnswer): string {
   if (isOpen(answer)) return 'CHOOSE A SIDE.';
+  if (leavesLearnerBroken(answer)) return 'A LEARNER NEEDS REPAIR.';
   return answer.isHealthy ? 'NOTHING TO REPAIR.' : HEADLINES[answer.verdict];
 }
 

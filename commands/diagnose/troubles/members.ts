@@ -91,7 +91,12 @@ export const MEMBER_TROUBLES = {
       'It follows --force-new-cluster, or --cluster-reset of k3s. Before 3.5.36, 3.6.17 and 3.7.4, the member then panics at each start, because its commit index is out of range.',
     remedy: copyFirst('The database has the newest data, so restore the cluster from it, with the steps of `recover`.'),
     // etcd-io/etcd#22646, #22655.
-    reported: {decisive: ['exceeds the last wal entry index', 'adjusted commit index is ahead of the last wal entry']},
+    reported: {
+      decisive: ['exceeds the last wal entry index', 'adjusted commit index is ahead of the last wal entry'],
+      decisiveInContext: [['is out of range [', 'state.commit'], 'wal: slice bounds out of range'],
+      context: ['forcing restart member'],
+    },
+    refines: 'damaged-wal',
   },
   'other-cluster': {
     title: 'A member has the data of another cluster',

@@ -10,6 +10,7 @@ import {
   dataText,
   detailsOf,
   engineText,
+  leavesLearnerBroken,
   outcomeText,
   rehearsalText,
   skippedTexts,
@@ -41,7 +42,7 @@ appElement().append(
   h(
     'main',
     {},
-    h('h1', {class: TONES[answer.verdict]}, verdictText(answer)),
+    h('h1', {class: TONES[leavesLearnerBroken(answer) ? 'may-lose' : answer.verdict]}, verdictText(answer)),
     summary(),
     hasPicture && picture,
     section(
