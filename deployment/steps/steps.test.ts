@@ -48,7 +48,7 @@ function followed(lines: string[], memberCount: number, first: string, flags: st
 
 /** Guards, and what shows or notes a state. They are not simulated. */
 const ONLY_READS =
-  /^(begin|sleep|new_name=|starts_from|and |leaves|may_restart|unlock|end_turn|name_leader|save_backup|secure_backup|\w+_dependents|show_cluster|has_release)|-w table|runs_release|came_back_with|the member to be healthy|its state|others_serve|a comparison/;
+  /^(begin|sleep|new_name=|starts_from|and |leaves|may_restart|unlock|end_turn|note_log|name_leader|save_backup|secure_backup|\w+_dependents|show_cluster|has_release)|-w table|runs_release|came_back_with|the member to be healthy|its state|others_serve|a comparison/;
 
 const ACTIONS = [
   [/stop_member/, 'stop'],

@@ -17,6 +17,7 @@ import {flagChange} from '../words.ts';
 import type {Item} from './numbered.ts';
 
 const UNLOCK = 'unlock';
+const NOTE_LOG = 'note_log';
 /** It also unlocks, because a cluster of two has no quorum after the stop. */
 export const END_TURN = 'end_turn';
 const STOPPED: Item = {leaves: ['is_stopped']};
@@ -68,11 +69,15 @@ export class MachineLines {
 
   start(guards: readonly string[]): Item[] {
     const changes = this.changes();
-    return [...changes, ...(changes.length > 0 || this.isStatefulSet ? this.startChanged(guards) : ['start_member'])];
+    const isChanged = changes.length > 0 || this.isStatefulSet;
+    return [...changes, ...(isChanged ? this.startChanged(guards) : [NOTE_LOG, 'start_member'])];
   }
 
   startChanged(guards: readonly string[]): Item[] {
-    return this.isStatefulSet ? [...guards, 'delete_pod', UNLOCK] : [this.manager.startByHand ?? 'start_changed'];
+    if (this.isStatefulSet) return [NOTE_LOG, ...guards, 'delete_pod', UNLOCK];
+    // A container that is started by hand is a new one, and has no old lines in its log.
+    const {startByHand} = this.manager;
+    return startByHand === undefined ? [NOTE_LOG, 'start_changed'] : [startByHand];
   }
 
   restart(guards: readonly string[]): Item[] {

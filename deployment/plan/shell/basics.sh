@@ -10,17 +10,30 @@ stop() {   # REASON ADVICE... The script has `how_to_set`.
 
 wrong_password() { stop 'the password is wrong.' 'Give it again, or correct ETCDCTL_PASSWORD or ETCDCTL_USER.'; }
 
+# Just before a start, so that the lines of the new process can be told from those of the old one.
+note_log() { if ! old_log=$(member_log 2>&1); then old_log=''; fi; }
+
+is_exit() {   # LINE. The last message is systemd's, for a binary that it cannot execute.
+  case $1 in
+    *'"fatal"'* | *'"panic"'* | panic* | *' C | '*) ;;
+    *'flag provided but not defined'* | invalid*' value "'*' for '* | *'failed to verify flags'*) ;;
+    *'error verifying flags'* | *'Failed at step EXEC'*) ;;
+    *) return 1 ;;
+  esac
+}
+
 # port_state causes the failed handshakes of clients. The other messages that are left out do no harm.
-last_error() {
+last_error() {   # [LINES], which it skips.
   local log line fatal='' error='no error'
   if ! log=$(member_log 2>&1); then
     echo "it cannot be read: ${log##*$'\n'}"
     return
   fi
   while IFS= read -r line; do
+    if [[ $'\n'$1$'\n' = *$'\n'"$line"$'\n'* ]]; then continue; fi
+    if is_exit "$line"; then fatal=$line; fi
     case $line in
       *'use of closed network connection'* | *'Server closed'* | *'simple token is not'*) ;;
-      *'"fatal"'* | *'"panic"'* | panic* | *' C | '*) fatal=$line ;;
       *'look like a TLS handshake'*) if [[ $line = *peer* ]]; then error=$line; fi ;;
       *' '[EW]' | '*) error=$line ;;
       *) if [[ ${line,,} =~ error|warn|fail|denied ]]; then error=$line; fi ;;
@@ -29,6 +42,19 @@ last_error() {
   line=${fatal:-$error}
   line=${line%%,\"stacktrace\"*}
   echo "${line::500}"
+}
+
+# A new process that fails just as an earlier one did can write no new line, so an old exit is still worth showing.
+log_hint() {
+  local line
+  line=$(last_error "$old_log")
+  if [[ $old_log && $line != 'no error' ]]; then
+    echo "The log of $name, since its start: $line"
+  elif line=$(last_error) && [ "$old_log" ] && ! is_exit "$line"; then
+    echo "The log of $name has no error since its start."
+  else
+    echo "The log of $name, perhaps of an earlier start: $line"
+  fi
 }
 
 within() {   # WHAT COMMAND...
@@ -41,8 +67,7 @@ within() {   # WHAT COMMAND...
       wrong_password
       return
     fi
-    printf 'Waiting for %s. %s\n  The log of %s, perhaps of an earlier start: %s\n' "$1" "${said##*$'\n'}" \
-      "$name" "$(last_error)"
+    printf 'Waiting for %s. %s\n  %s\n' "$1" "${said##*$'\n'}" "$(log_hint)"
     if [ "$SECONDS" -ge "$end" ]; then
       stop "waited 5 minutes for $1."
       return

@@ -145,6 +145,8 @@ reaches_members() {   # Tries the certificates and the password on the first mem
       return 0
     elif [[ $said = *'invalid user ID or pass'* ]]; then
       wrong_password
+    elif [[ $said = *'user name is empty'* ]]; then
+      stop "$url needs a login." 'Export ETCDCTL_USER as root, a colon and the password.'
     else
       stop "$url refuses etcdctl: ${said##*$'\n'}"
     fi

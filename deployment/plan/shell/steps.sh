@@ -99,7 +99,7 @@ starts_from() {
 leaves() { within "the state that step $now leaves" holds "$@"; }
 
 begin() {   # STEP [MEMBER...]
-  now=$1 phase=refused work=${mark:+$dir/recovery-$mark}
+  now=$1 phase=refused old_log='' work=${mark:+$dir/recovery-$mark}
   export ETCDCTL_ENDPOINTS=$client
   if [ $# != 1 ] && ! is_among "$name" "${@:2}"; then
     stop "these commands are for ${*:2}, and not for $name."

@@ -30,7 +30,7 @@ export interface Ended {
   readonly output: string;
 }
 
-const STAND_INS = [
+export const STAND_INS = [
   'crictl() { if [ "$1" = logs ]; then tail -n 60 log; else cat running; fi; }',
   'sleep() { command sleep 0.2; }',
 ];
@@ -150,6 +150,22 @@ export function realPods(
   };
 }
 
+/** Changes the manifest of a stopped member. */
+export function applyDiff(home: string, diff: readonly string[]): void {
+  const linesWith = (sign: string): string[] => diff.flatMap((text) => (text.startsWith(sign) ? text.slice(1) : []));
+  const [removed, added] = [linesWith('-'), linesWith('+')];
+  if (removed.length + added.length === 0) return;
+  const lines = readFileSync(join(home, 'etcd.yaml'), 'utf8').split('\n');
+  if (removed.some((line) => !lines.includes(line))) throw new Error('the diff does not fit');
+  const isFlag = (line: string): boolean => line.includes('- --');
+  const edited = lines.flatMap((line) => {
+    if (line.endsWith('- etcd')) return [line, ...added.filter(isFlag)];
+    if (!removed.includes(line)) return [line];
+    return isFlag(line) ? [] : added.filter((one) => !isFlag(one));
+  });
+  writeFileSync(join(home, 'etcd.yaml'), edited.join('\n'));
+}
+
 /** What a test changes in one run of the script. */
 interface Changes {
   /** Lines that run before and after the step, with the functions of the script. */
@@ -212,19 +228,10 @@ export class PodOperator {
       stepsIn(this.runbook.parts).find((step) => step.number === number),
       'the step exists',
     );
-    const linesWith = (sign: string): string[] =>
-      byHand.flatMap(({kind, text}) => (kind === 'diff' && text.startsWith(sign) ? text.slice(1) : []));
-    const [removed, added] = [linesWith('-'), linesWith('+')];
-    if (removed.length + added.length === 0) return;
-    const lines = readFileSync(join(home, 'etcd.yaml'), 'utf8').split('\n');
-    if (removed.some((line) => !lines.includes(line))) throw new Error('the diff does not fit');
-    const isFlag = (line: string): boolean => line.includes('- --');
-    const edited = lines.flatMap((line) => {
-      if (line.endsWith('- etcd')) return [line, ...added.filter(isFlag)];
-      if (!removed.includes(line)) return [line];
-      return isFlag(line) ? [] : added.filter((one) => !isFlag(one));
-    });
-    writeFileSync(join(home, 'etcd.yaml'), edited.join('\n'));
+    applyDiff(
+      home,
+      byHand.flatMap(({kind, text}) => (kind === 'diff' ? text : [])),
+    );
   }
 
   /** Returns what the steps of that part have printed. */

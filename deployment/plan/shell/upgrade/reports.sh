@@ -27,9 +27,18 @@ note_turn() { echo "$now" >"$(notes)/turn"; }
 
 is_in_turn() { [[ -e $(notes)/turn && $(stage_of "$(<"$(notes)/turn")") = "$(stage_of "$now")" ]]; }
 
+stop_if_exited() {
+  local line
+  line=$(last_error "$old_log")
+  if is_exit "$line" && is_stopped; then
+    stop "$name has exited at its start: $line" 'Leave the other members alone. etcdsim diagnose explains its log.'
+  fi
+}
+
 # A start does nothing to a member that runs. So after a start with the wrong release, the turn begins again.
 came_back_with() {   # RELEASE
   local found
+  stop_if_exited || return
   found=$(field Version) || return
   if [ "$found" = "\"$1\"" ]; then return 0; fi
   if is_in_turn; then note_turn; fi
