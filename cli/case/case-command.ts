@@ -16,12 +16,14 @@ import {spelledOut} from '../../server-core/release/ledger/release-set.ts';
 import {coverageLines} from '../campaign/coverage-lines.ts';
 import {EXIT_INPUT, exitCodeOf, tellExitCode} from '../exit-code.ts';
 import {useBinaries} from '../options/binary-option.ts';
+import type {BuildGiven} from '../options/build-option.ts';
 import {parseJobs} from '../options/jobs.ts';
 import {Progress} from '../output/progress.ts';
 import {isVerbose} from '../output/verbose.ts';
 import {downloadForBisect} from '../run/bisect-download.ts';
 
-export interface BisectGiven extends ReleaseChoice {
+export interface BisectGiven extends ReleaseChoice, BuildGiven {
+  readonly gitRange?: string;
   readonly binary?: readonly string[];
   readonly download?: boolean;
   readonly jobs?: string;
@@ -29,7 +31,7 @@ export interface BisectGiven extends ReleaseChoice {
 }
 
 /** Prints in which releases the cases fail; exit code 1 if a case disagrees with its `brokenIn`. */
-export async function bisectCommand(paths: readonly string[], given: BisectGiven): Promise<number> {
+export async function bisectCasesCommand(paths: readonly string[], given: BisectGiven): Promise<number> {
   const builds = buildsIn(await useBinaries(given.binary ?? []));
   const files = withShippedCases(paths);
   const downloaded =
@@ -86,15 +88,17 @@ const isUnusual = ({name}: LeftOut): boolean => name !== 'watches' && name !== '
 /** `etcdsim run` prints all of it. */
 const REASON_MAX = 110;
 
+export function rowLine({outcome: {verdict, reason}, releases}: BisectRow): string {
+  const word = {ok: 'passes', violation: 'fails', unknown: 'unknown', error: 'error'}[verdict];
+  const why = reason.length <= REASON_MAX ? reason : `${reason.slice(0, REASON_MAX)}…`;
+  return `  ${word.padEnd(7)} ${[describeReleases(releases), why].filter((part) => part !== '').join(': ')}`;
+}
+
 /** The lines about one case. */
 export function bisectLines({title, options}: Case, rows: readonly BisectRow[]): string[] {
   const lines = rows.flatMap((row) => {
-    const {verdict, reason} = row.outcome;
-    const word = {ok: 'passes', violation: 'fails', unknown: 'unknown', error: 'error'}[verdict];
-    const why = reason.length <= REASON_MAX ? reason : `${reason.slice(0, REASON_MAX)}…`;
-    const releases = describeReleases(row.releases);
     return [
-      `  ${word.padEnd(7)} ${[releases, why].filter((part) => part !== '').join(': ')}${noteOn(row, options)}`,
+      `${rowLine(row)}${noteOn(row, options)}`,
       // A case that uses no watch or lease is ordinary, so only --verbose mentions that.
       ...(isVerbose() ? leftOutLines(row.leftOut) : coverageLines(row.leftOut?.filter(isUnusual))).map(
         (line) => `${' '.repeat(10)}${line}`,

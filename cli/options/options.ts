@@ -87,3 +87,9 @@ export function addProgramOptions(command: Command): void {
     .option('--key-file <file>', 'the key of that certificate')
     .option('--trusted-ca-file <file>', 'the members require a client certificate signed by this CA');
 }
+
+/** `use`: what the command does with it. */
+export const addBuild = (command: Command, use: string): Command =>
+  command
+    .option('--build <command>', `your shell command that builds etcd, in a temporary worktree; ${use}`)
+    .option('--built <path>', 'the path of the etcd binary that --build produces (default: bin/etcd)');

@@ -1,12 +1,11 @@
 // cli/pull-request/pull-request-command.ts: `etcdsim pull-request`: gets the builds before and after a change, and gives them to `campaign`.
 
 import {cpSync, existsSync, readdirSync, rmSync, writeFileSync} from 'node:fs';
-import {isAbsolute, join, normalize, resolve} from 'node:path';
+import {join, resolve} from 'node:path';
 import {must} from '../../base/assert.ts';
 import {readText, requireFolder, writeText} from '../../base/host/files.ts';
 import {makeFolder} from '../../base/host/write-file.ts';
 import {InputError} from '../../base/input-error.ts';
-import {requireSupervisor} from '../../cluster/engines/binary/build-file.ts';
 import {carriedAccepts} from '../../commands/pull-request/carried-accepts.ts';
 import {type Change, hasCode, readChange} from '../../commands/pull-request/change.ts';
 import {type CiJob, ciJobOf} from '../../commands/pull-request/ci-job.ts';
@@ -15,24 +14,23 @@ import type {Build} from '../../history/overrides.ts';
 import {logLine} from '../../reports/campaign/log-line.ts';
 import {counted} from '../../reports/format.ts';
 import {BUILDS_FOLDER, type BuildFiles, haveSamePrograms, keepBuild} from '../../runs/baseline/build-copies.ts';
-import {type BuildCommand, BuildInterrupted, Worktree} from '../../runs/bisect/worktree.ts';
+import {Worktree} from '../../runs/bisect/worktree.ts';
 import {UNTESTED_CHANGE} from '../../runs/causes/names.ts';
 import {AcceptedFailures, readAccepted} from '../../runs/results/accepted-failures.ts';
 import {endsByItself} from '../../runs/spec.ts';
 import {readState} from '../../runs/state/state.ts';
 import {type CampaignArguments, campaignCommand} from '../campaign/campaign-command.ts';
 import {limitsOf} from '../campaign/campaign-spec.ts';
-import {EXIT_OK, EXIT_UNKNOWN} from '../exit-code.ts';
+import {EXIT_OK} from '../exit-code.ts';
 import {buildsAt} from '../options/binary-option.ts';
+import {type BuildGiven, buildCommandOf, requireBuildOptions, unlessInterrupted} from '../options/build-option.ts';
 import {mayCampaignUseDriver, useDriver} from '../options/driver-option.ts';
 import {parseJobs} from '../options/jobs.ts';
 import {PROW_JUNIT, reportNothingToTest} from './pull-request-output.ts';
 
 /** The options as commander returns them. */
-interface PullRequestArguments extends Omit<CampaignArguments, 'out'> {
+interface PullRequestArguments extends Omit<CampaignArguments, 'out'>, BuildGiven {
   readonly out?: string;
-  readonly build?: string;
-  readonly built?: string;
   readonly base?: string;
 }
 
@@ -60,7 +58,10 @@ interface NoCampaign {
 const MS_PER_RUN = 30_000;
 
 /** Returns the exit code. */
-export async function pullRequestCommand(names: readonly string[], given: PullRequestArguments): Promise<number> {
+export const pullRequestCommand = (names: readonly string[], given: PullRequestArguments): Promise<number> =>
+  unlessInterrupted(review(names, given));
+
+async function review(names: readonly string[], given: PullRequestArguments): Promise<number> {
   const ci = ciJobOf(process.env);
   const out = given.out ?? (ci.artifacts === undefined ? 'etcdsim-pull-request' : join(ci.artifacts, 'etcdsim'));
   const say = (line: string): void => console.error(logLine(line));
@@ -85,17 +86,10 @@ export async function pullRequestCommand(names: readonly string[], given: PullRe
   if (existsSync(given.state)) say(`uses the failures and plans of the campaigns in ${given.state} (--state)`);
 
   const job = {given, out, say, needsDriver: mayCampaignUseDriver(names, given)};
-  let builds: Builds | NoCampaign;
-  try {
-    builds =
-      given.build === undefined
-        ? await finishedBuilds(job, change)
-        : await ownBuilds(job, must(change, 'it has a range'));
-  } catch (error) {
-    if (!(error instanceof BuildInterrupted)) throw error;
-    console.error(`INTERRUPTED  ${error.message}`);
-    return EXIT_UNKNOWN;
-  }
+  const builds =
+    given.build === undefined
+      ? await finishedBuilds(job, change)
+      : await ownBuilds(job, must(change, 'it has a range'));
   if ('reason' in builds) {
     // A build command that ignores the checkout must not be green for every pull request.
     const isExpected =
@@ -122,22 +116,16 @@ export async function pullRequestCommand(names: readonly string[], given: PullRe
   return code;
 }
 
-function requireBuilds({build, built, binary = [], baseline, realTime}: PullRequestArguments): void {
+function requireBuilds(given: PullRequestArguments): void {
+  const {build, binary = [], baseline, realTime} = given;
   if (realTime.length > 0) throw new InputError('--real-time: builds are compared on the virtual clock; use --binary');
-  if (build === undefined) {
-    if (binary.length === 0 || baseline === undefined)
-      throw new InputError(
-        'give your command that builds etcd with --build COMMAND, or two finished builds with --binary PATH --baseline PATH',
-      );
-    if (built !== undefined) throw new InputError('--built is for --build; a finished build is given with --binary');
-    return;
-  }
-  if (build.trim() === '')
-    throw new InputError('--build: the command is empty; give the one with which you build etcd');
-  if (baseline !== undefined)
+  if (build === undefined && (binary.length === 0 || baseline === undefined))
+    throw new InputError(
+      'give your command that builds etcd with --build COMMAND, or two finished builds with --binary PATH --baseline PATH',
+    );
+  requireBuildOptions(given);
+  if (build !== undefined && baseline !== undefined)
     throw new InputError('--build and --baseline cannot be combined: the command builds the baseline too, at --base');
-  if (built !== undefined && (isAbsolute(built) || normalize(built).startsWith('..')))
-    throw new InputError(`--built ${built}: give a path below the folder in which the command runs, as in bin/etcd`);
 }
 
 /** Undefined: the seeds end the campaign, so every scenario runs. */
@@ -156,17 +144,14 @@ function changeLines({base, source, commits, files, uncommitted, isShallow}: Cha
 }
 
 async function ownBuilds({given, out, say, needsDriver}: Job, change: Change): Promise<Builds | NoCampaign> {
-  const {build: command = '', built = 'bin/etcd', binary: older = []} = given;
+  const {build: command, binary: older = []} = given;
   // A job with a wrong base must not be green for every pull request.
   if (change.files.length === 0 && change.commits.length === 0)
     throw new InputError(
       `${change.source}: nothing has changed since then; name the commit before your change with --base`,
     );
   if (!hasCode(change, command)) return {reason: 'the change touches no code of the binary'};
-  requireSupervisor('--build');
-  const addDriver: BuildCommand['addDriver'] = async (file, signal) =>
-    needsDriver ? useDriver({file}, {signal}) : {file};
-  const how = {command, built, addDriver};
+  const how = buildCommandOf(given, needsDriver);
   const worktree = await Worktree.open(change);
   try {
     say('building the change');

@@ -3,6 +3,7 @@ import type {Command, Option} from 'commander';
 import {must} from '../../base/assert.ts';
 import {addCampaignOptions} from '../campaign/campaign-program.ts';
 import type {Exits} from '../data-dir/data-dir-program.ts';
+import {addBuild} from '../options/options.ts';
 
 const AFTER = `
 Lines "Etcdsim-Accept: NAME" in the commit messages, or in the description of a pull request on GitHub, are added to --accept.
@@ -28,12 +29,8 @@ export function addPullRequest(program: Command, exits: Exits): void {
     .description('test a change of etcd against the build before it, on your computer or in CI')
     .argument('[scenario...]', 'names from `etcdsim scenarios`, case files, or `all` (default)')
     .addHelpText('after', AFTER)
-    .optionsGroup('Builds:')
-    .option(
-      '--build <command>',
-      'your shell command that builds etcd; it runs at both commits, in a temporary worktree',
-    )
-    .option('--built <path>', 'the path of the etcd binary that --build produces (default: bin/etcd)')
+    .optionsGroup('Builds:');
+  addBuild(command, 'it runs at both commits')
     .option(
       '--base <ref>',
       'the branch or commit into which the change will be merged (default: in CI, the base of the pull request; else the nearest of the default and release branches)',

@@ -1,37 +1,33 @@
 // cli/records/replay-fix.ts: `etcdsim replay RECORD --binary OTHER`: is the failure of the record fixed in that binary?
 
 import {basename, dirname, join} from 'node:path';
-import {must} from '../../base/assert.ts';
 import {reasonOf} from '../../base/host/file-failure.ts';
 import {writeText} from '../../base/host/files.ts';
-import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
-import {locateProgram} from '../../cluster/engines/binary/program-file.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
-import {codeOfPlaces, type FoundPlaces, findPlaces, heldPlacesOf, lostPlace} from '../../explain/fix/moved-places.ts';
+import {
+  placesAfter,
+  rateOf,
+  requireRunnable,
+  withDoubts,
+  withOwnPrograms,
+} from '../../explain/fix/on-other-programs.ts';
 import {withReplacement} from '../../explain/fix/other-build.ts';
 import {isOldFailure, type OtherFailure, OtherFailures} from '../../explain/fix/other-failures.ts';
 import {PASSES_MAX, passesNeeded} from '../../explain/fix/rate.ts';
 import {areProgramsAtHand} from '../../explain/fix/record-programs.ts';
-import {
-  measuredRate,
-  type RecordedRun,
-  type RecordOptions,
-  reproductionOf,
-} from '../../explain/fix/recorded-failure.ts';
+import {type RecordedRun, type RecordOptions, reproductionOf} from '../../explain/fix/recorded-failure.ts';
 import {nameOf, type Replacement} from '../../explain/fix/replace-programs.ts';
 import {type FixAnswer, FixTrials} from '../../explain/fix/try-fix.ts';
 import {UNLIMITED} from '../../explain/repeat/budget.ts';
-import {isChanged, withCommit} from '../../explain/repeat/code-commit.ts';
+import {withCommit} from '../../explain/repeat/code-commit.ts';
 import {conclude} from '../../history/conclusion.ts';
-import {isRace, isRaceOfProgram} from '../../history/findings/data-race.ts';
 import {choiceOf, planFileOverride} from '../../history/overrides.ts';
 import {encodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {describePart, readSituation, tellingParts} from '../../history/situation.ts';
 import {counted, listed} from '../../reports/format.ts';
 import {debugLine, shellWord} from '../../reports/reproduce.ts';
-import {hasRaceDetector} from '../../sim/linux/executable/go-build.ts';
 import {exitCodeOf} from '../exit-code.ts';
 import {programName} from '../program-name.ts';
 import {progressLine} from './repeat.ts';
@@ -156,36 +152,6 @@ function withOtherSentence(
 const filesOf = (programs: Replacement['kept']): string[] => [...new Set(programs.map(({file}) => file))];
 const namesOf = (programs: Replacement['kept']): string => listed([...new Set(programs.map(nameOf))]);
 
-/** Throws InputError if a program is not at hand, or cannot show the failure. */
-function requireRunnable(recorded: RunRecord, {builds, programs}: Replacement): void {
-  for (const {by} of programs) locateProgram(by);
-  const main = must(mainFinding(recorded), 'the record has a failure');
-  if (!isRace(main)) return;
-  const files = isRaceOfProgram(main, recorded)
-    ? programs.filter(({of, by}) => of.sha256 !== by.sha256).map(({by}) => by.file)
-    : [...builds.values()].map(({build}) => build.file);
-  const plain = files.find((file) => !hasRaceDetector(file));
-  if (plain !== undefined)
-    throw new InputError(`--binary ${plain}: the failure is a data race, which only a build with -race can show`);
-}
-
-function placesAfter(recorded: RunRecord, {builds}: Replacement): FoundPlaces {
-  const known = codeOfPlaces(recorded);
-  const found = findPlaces(known, (release) => builds.get(release)?.build);
-  const unknown = heldPlacesOf(recorded).find(
-    ({name, release}) => builds.has(release) && !known.some((one) => one.name === name),
-  );
-  const why = 'the record has only its line. Add the recorded binary as a second --binary';
-  return unknown === undefined ? found : {...found, doubt: lostPlace(unknown.name, why)};
-}
-
-/** A failure counts wherever the hold was. Runs that pass count only if it was at its place, and luck is ruled out. */
-function withDoubts(answer: FixAnswer<RecordedRun>, canTell: boolean, {doubt}: FoundPlaces): FixAnswer<RecordedRun> {
-  if ('run' in answer) return answer;
-  if (doubt !== undefined) return {verdict: 'undecided', why: doubt};
-  return answer.verdict === 'fixed' && !canTell ? {verdict: 'undecided'} : answer;
-}
-
 const missingSentence = (missing: Replacement['missing']): string =>
   `The failure is still there, but ${namesOf(missing)} of the recorded build ran again, so a fix in that code was not tried. ` +
   'Add the new file with --binary, or the recorded one if it is to stay.';
@@ -194,23 +160,6 @@ function withProgress<T>(what: string, place: string, work: (options: RecordOpti
   const progress = progressLine(what);
   let count = 0;
   return work({place, budget: UNLIMITED, onRun: () => progress.show(counted(++count, 'run'))}).finally(progress.clear);
-}
-
-/** The rate of an edited plan may be another one. Undefined: it is not known, and a binary of the record is not at hand. */
-async function rateOf(
-  recorded: RunRecord,
-  replacement: Replacement,
-  options: RecordOptions,
-): Promise<RunRecord['rate']> {
-  const stored = isChanged(recorded) ? undefined : recorded.rate;
-  if ((stored !== undefined && passesNeeded(stored) < PASSES_MAX) || !areProgramsAtHand(recorded)) return stored;
-  return measuredRate({...withOwnPrograms(recorded, replacement, options.place), rate: undefined}, options);
-}
-
-/** A case starts its programs by their paths, where the new ones may be by now. */
-function withOwnPrograms(recorded: RunRecord, {programs}: Replacement, place: string): RunRecord {
-  const own = {builds: new Map(), programs: programs.map(({of}) => ({of, by: of}))};
-  return withReplacement(recorded, own, {}, place)[0] ?? recorded;
 }
 
 function sentenceOf(

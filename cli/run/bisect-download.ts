@@ -6,6 +6,7 @@ import {requireSupervisor} from '../../cluster/engines/binary/build-file.ts';
 import {isCached} from '../../deployment/binaries/cache-entry.ts';
 import {MissingRelease} from '../../deployment/binaries/download-release.ts';
 import {isSupervisable} from '../../deployment/binaries/get-release.ts';
+import type {Build} from '../../history/overrides.ts';
 import {describeReleases} from '../../library/file/release-range.ts';
 import {counted} from '../../reports/format.ts';
 import {casesToBisect, type ReleaseChoice} from '../../runs/bisect/bisect-cases.ts';
@@ -29,7 +30,17 @@ export async function downloadForBisect(
     console.error('Releases before 3.3 are left out, because their binaries cannot run on the virtual clock.');
   // A case can name a build with a fix, such as 3.5.2+13766, which only the model has.
   const others = (await otherReleasesOf(cases, threadCount)).filter((one) => isReleased(one) && isSupervisable(one));
-  const builds = {...choice.builds};
+  const builds = await withDownloads(choice.builds, [...tested], others);
+  return {builds, others: [...others, ...Object.keys(choice.builds ?? {})]};
+}
+
+/** Adds the releases that the given builds lack. Throws InputError. */
+export async function withDownloads(
+  given: ReleaseChoice['builds'],
+  tested: readonly string[],
+  others: readonly string[] = [],
+): Promise<Record<string, Build>> {
+  const builds = {...given};
   const needed = [...new Set([...tested, ...others])].filter((release) => !(release in builds));
   announce(needed);
   for (const release of needed) {
@@ -41,9 +52,9 @@ export async function downloadForBisect(
       console.error(`etcd ${release} is left out, because the server has no archive of it with a checksum.`);
     }
   }
-  if (![...tested].some((release) => release in builds))
+  if (!tested.some((release) => release in builds))
     throw new InputError('--download: the server has none of these releases; check ETCDSIM_MIRROR');
-  return {builds, others: [...others, ...Object.keys(choice.builds ?? {})]};
+  return builds;
 }
 
 function announce(needed: readonly string[]): void {

@@ -47,13 +47,19 @@ function changesAfter(earlier: CaseChanges, programs: readonly ReplacedProgram[]
   };
 }
 
+export interface OtherRelease {
+  readonly release: string;
+  /** Absent: the model runs. */
+  readonly build?: Build;
+}
+
 /**
  * The record as if it had been made with the new programs. There are several if a hold could be at several lines.
  * Throws InputError.
  */
 export function withReplacement(
   record: RunRecord,
-  replacement: Pick<Replacement, 'builds' | 'programs'>,
+  replacement: Pick<Replacement, 'programs'> & {readonly builds: ReadonlyMap<string, OtherRelease>},
   moved: MovedPlaces,
   place: string,
 ): RunRecord[] {
@@ -70,7 +76,7 @@ export function withReplacement(
     if (choice.kind !== 'build')
       return [one.path === 'cluster.release' ? {...one, value: release(`${one.value}`)} : one];
     const other = replacement.builds.get(choice.release);
-    if (other !== undefined) return [buildOverride(other.release, other.build)];
+    if (other?.build !== undefined) return [buildOverride(other.release, other.build)];
     // The overrides also have the builds that were given and did not run, which need not be at hand.
     return releasesRunIn(record).includes(choice.release) ? [one] : [];
   });

@@ -53,3 +53,7 @@ export function branchPointOf(repository: string, head: string): string | undefi
   const releases = tags.filter((tag) => /^v\d+\.\d+\.\d+$/.test(tag)).map((tag) => `refs/tags/${tag}`);
   return releases.length === 0 ? undefined : askGit(repository, ['merge-base', head, ...releases]);
 }
+
+/** A commit is its own ancestor. False also if the repository lacks one of them. */
+export const isAncestor = (repository: string, older: string, newer: string): boolean =>
+  askGit(repository, ['merge-base', '--is-ancestor', '--end-of-options', older, newer]) !== undefined;

@@ -34,8 +34,6 @@ export interface Source {
   readonly patch?: Buffer;
 }
 
-/** The command does not make its program at this commit. */
-class BuildFailed extends InputError {}
 export class BuildInterrupted extends Error {}
 
 /** For the command, between SIGTERM and SIGKILL. CI systems kill a job a few seconds after their signal. */
@@ -82,12 +80,12 @@ export class Worktree {
     const failure = await this.run(command, cwd);
     this.requireGoingOn(what);
     if (failure !== undefined)
-      throw new BuildFailed(
+      throw new InputError(
         `${place}: ${failure} for ${what}; its output is above. It runs in a new checkout, without the files that git ignores`,
       );
     const program = [join(cwd, built), join(cwd, built, 'etcd')].find((path) => isFile(path));
     if (program === undefined)
-      throw new BuildFailed(`${place}: has not made ${built} for ${what}; name the program that it makes with --built`);
+      throw new InputError(`${place}: has not made ${built} for ${what}; name the program that it makes with --built`);
     const build = await addDriver(program, this.interruption.signal);
     this.requireGoingOn(what);
     return copyBuild(build, join(this.folder.path, `copy-${++this.copyCount}`));

@@ -260,5 +260,6 @@ export const OTHERS: Readonly<Record<string, Treatment>> = {
   'cli/records/debug-command.ts: stress --plan': IN_REFUSAL,
   'cli/records/debug-command.ts: run --plan --seed': IN_REFUSAL,
   'cli/records/replay-bisect.ts: run --plan --binary --seeds': IN_REFUSAL,
+  'cli/records/bisect-records.ts: run --plan --binary --seeds': IN_REFUSAL,
   'scenarios/scenario.ts: campaign --binary --baseline': IN_REFUSAL,
 };
