@@ -240,9 +240,10 @@ function addExplain(program: Command): void {
 function addBugReport(program: Command): void {
   program
     .command('bug-report')
-    .description('write a failure as Markdown with etcdctl commands, and as a Go test for the e2e framework of etcd')
+    .description('write a failure as an issue, a script that is tried on real servers, and a Go test for etcd')
     .argument('<run>', 'a run.json, which is shrunk first; a small.json; or the folder of a failed run or of a cause')
-    .option('--out <folder>', 'write the report and the test to this folder (default: that of the record)')
+    .option('--out <folder>', 'write the files to this folder (default: that of the record)')
+    .option('--baseline <path>', 'a build without the bug, or a release to download: the script must pass there')
     .option('--json', 'print one JSON document')
     .addHelpText('after', '\nExample: etcdsim bug-report etcdsim-out/swarm-7')
     .action(

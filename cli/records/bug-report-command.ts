@@ -1,4 +1,5 @@
-// cli/records/bug-report-command.ts: `etcdsim bug-report run.json`: a failure as Markdown with commands, and as a Go test.
+// cli/records/bug-report-command.ts: `etcdsim bug-report run.json`: a failure as an issue, a script that is tried on real
+// servers, and a Go test.
 
 import {existsSync, readdirSync} from 'node:fs';
 import {basename, dirname, join} from 'node:path';
@@ -6,29 +7,42 @@ import {isFolder, readText, requireFolder, writeText} from '../../base/host/file
 import {InputError} from '../../base/input-error.ts';
 import {RECORD_FILE, SMALL_FILE} from '../../base/run-files.ts';
 import {bugReportOf} from '../../explain/bug-report/bug-report.ts';
+import {securityText} from '../../explain/bug-report/markdown.ts';
+import {confirmationOf, filesOf, REPORT_FILE} from '../../explain/bug-report/report-files.ts';
+import {SCRIPT_FILE} from '../../explain/bug-report/shell-script.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
 import {CAUSES_FOLDER, explainRecord, obstacleToExplain} from '../../explain/save-explanation.ts';
 import {engineOf} from '../../history/engine.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import {REPORT_PRIVATELY} from '../../reports/story/cause-text.ts';
+import {confirmationText, isConfirmed} from '../../reports/confirmation.ts';
 import {attribute} from '../../runs/causes/attribute.ts';
 import {fixesOf} from '../../runs/causes/names.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {EXIT_OK, exitCodeOf} from '../exit-code.ts';
+import {announce, buildsAt} from '../options/binary-option.ts';
 import {explainOutput} from './explain.ts';
 import {OF_BUG_REPORT, recordIn} from './record-in.ts';
 import {repeatAndTell} from './repeat.ts';
 
-const REPORT = 'bug-report.md';
+/** For all runs of the script together. */
+const CONFIRM_SECONDS = 180;
+
+interface BugReportOptions {
+  readonly out?: string;
+  readonly baseline?: string;
+  readonly json?: boolean;
+}
 
 /** Returns the exit code: 0 if a report was written, and 3 if the failure is not found again. Throws InputError. */
 export async function bugReportCommand(
   given: string,
-  {out, json = false}: {readonly out?: string; readonly json?: boolean},
+  {out, baseline: baselinePath, json = false}: BugReportOptions,
 ): Promise<number> {
   const path = recordPathOf(given);
   const recorded = failedRecordIn(path);
+  const [[, baseline] = []] = await buildsAt(baselinePath === undefined ? [] : [baselinePath], '--baseline');
+  announce(baseline === undefined ? [] : [baseline.file]);
   const folder = out ?? dirname(path);
   requireFolder(folder, '--out');
   const smallPath = basename(path) === SMALL_FILE ? attached(path, folder) : await shrunk(recorded, path, folder);
@@ -39,30 +53,37 @@ export async function bugReportCommand(
     console.log(json ? JSON.stringify({verdict: 'unknown', message: text}) : text);
     return exitCodeOf('unknown');
   }
-  const {title, markdown, test, obstacle} = bugReportOf(small, finding, SMALL_FILE);
-  const files = {report: join(folder, REPORT), test: test && join(folder, test.file), record: smallPath};
-  const {known, isProven} = await knownBugsIn(small, smallPath);
-  writeText(files.report, known.length === 0 ? markdown : `${markdown}\n## Known bug\n\n${known.join('\n')}\n`);
-  if (test !== undefined) writeText(join(folder, test.file), test.text);
-  if (json) console.log(JSON.stringify({title, ...files, testCommand: test?.command, obstacle}));
+  const report = bugReportOf(small, finding, SMALL_FILE);
+  const {title, script, test, obstacle} = report;
+  const confirmation = await confirmationOf(report, baseline, {seconds: CONFIRM_SECONDS});
+  const known = await knownBugsIn(small, smallPath);
+  for (const [name, text] of Object.entries(filesOf(report, confirmation, known))) writeText(join(folder, name), text);
+  const files = {
+    report: join(folder, REPORT_FILE),
+    script: script && join(folder, SCRIPT_FILE),
+    test: test && join(folder, test.file),
+    record: smallPath,
+  };
+  const tried = {isConfirmed: isConfirmed(confirmation), ...confirmation};
+  if (json) console.log(JSON.stringify({title, ...files, testCommand: test?.command, obstacle, confirmation: tried}));
   else {
-    const ofTest = test === undefined ? [] : [`  Go test  ${files.test}`];
-    const notes = [obstacle ?? [], known, small.plant === undefined && !isProven ? REPORT_PRIVATELY : []].flat();
-    console.log([`${title}.`, `  report   ${files.report}`, ...ofTest, `  record   ${smallPath}`, ...notes].join('\n'));
+    const labels = {report: files.report, script: files.script, 'Go test': files.test, record: files.record};
+    const rows = Object.entries(labels).flatMap(([label, file]) => (file ? [`  ${label.padEnd(7)}  ${file}`] : []));
+    const notes = [obstacle ?? `${confirmationText(confirmation)}.`, ...known, securityText(finding)];
+    console.log([`${title}.`, ...rows, ...notes].join('\n'));
   }
   return EXIT_OK;
 }
 
 /** A sentence for each bug whose fix makes the run pass, so that nobody reports it again. Only the model can have single fixes. */
-async function knownBugsIn(record: RunRecord, path: string): Promise<{known: string[]; isProven: boolean}> {
-  if (engineOf(record).view !== 'inside' || record.plant !== undefined) return {known: [], isProven: false};
+async function knownBugsIn(record: RunRecord, path: string): Promise<string[]> {
+  if (engineOf(record).view !== 'inside' || record.plant !== undefined) return [];
   const {diagnosis} = await attribute(record, path, {changes: [], accepted: []});
   const word = diagnosis.certainty === 'proven' ? 'This is' : 'This is possibly';
-  const known = fixesOf(diagnosis).flatMap((id) => {
+  return fixesOf(diagnosis).flatMap((id) => {
     const bug = KNOWN_BUGS.get(id);
     return bug === undefined ? [] : [`${word} the known bug ${id} of etcd ${bug.releases}: ${bug.title}.`];
   });
-  return {known, isProven: known.length > 0 && diagnosis.certainty === 'proven'};
 }
 
 /** The minimal reproduction of a run, if it was saved next to it. */

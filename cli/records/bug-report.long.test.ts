@@ -49,6 +49,8 @@ test('a run that was not shrunk becomes a report with the requests that matter',
     'ctl m1 compaction',
     'post m1 watch',
   ]);
+  expect(read(written.script)).toContain('ctl m1 compaction');
+  expect(written.confirmation).toEqual({isConfirmed: false, untried: 'the run has used the model and no binary'});
   expect(read(written.test).match(/\)\.Put\(/g)).toHaveLength(1);
   expect(read(written.report)).toContain('the known bug 18089 of etcd');
   expect(read('o/mine-1/index.html')).toContain('KV/DeleteRange');

@@ -2,7 +2,7 @@
 
 import {spawnSync} from 'node:child_process';
 import {appendFileSync, cpSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
-import {delimiter, join} from 'node:path';
+import {join} from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {findJq, findRealBinaries} from '../../base/testing/outside.ts';
 import {sampled} from '../../base/testing/sample.ts';
@@ -60,10 +60,7 @@ describe.runIf(broken !== undefined && fixed !== undefined)('a failure of a bina
   });
 
   test.runIf(findJq())('becomes a script that tells the two releases apart in real time', async () => {
-    const {report} = JSON.parse((await etcdsim('bug-report', SMALL, '--json')).stdout);
-    const [, script] = /```bash\n(.*?)\n```/s.exec(readFileSync(report, 'utf8'));
-    const statusOn = (folder) =>
-      spawnSync('bash', ['-c', script], {env: {PATH: `${folder}${delimiter}${process.env.PATH}`}}).status;
-    expect([broken, fixed].map(statusOn)).toEqual([1, 0]);
+    const {confirmation} = JSON.parse((await etcdsim('bug-report', SMALL, '--baseline', fixed, '--json')).stdout);
+    expect(confirmation).toMatchObject({isConfirmed: true, failing: {passedCount: 0}, baseline: {shownCount: 0}});
   });
 });

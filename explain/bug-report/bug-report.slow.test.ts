@@ -6,6 +6,7 @@ import {parsePlan} from '../../scenarios/plan/plan.ts';
 import {runPlan} from '../../scenarios/plan/run-plan.ts';
 import {mainFinding} from '../cause/failure.ts';
 import {type BugReport, bugReportOf} from './bug-report.ts';
+import {filesOf, REPORT_FILE} from './report-files.ts';
 
 const call = (rpc: string, request: object, options: object = {}) => ({op: 'call', rpc, request, ...options});
 const group = (atUs: number, calls: readonly object[]) => ({atUs, target: {who: 'named', names: ['m1']}, calls});
@@ -22,6 +23,8 @@ function reportOf(parts: object, plant?: string, engine = MODEL): BugReport {
   }
   throw new Error('no seed fails');
 }
+
+const markdownOf = (report: BugReport): string => filesOf(report, {untried: 'this is a test'})[REPORT_FILE];
 
 const bodyOf = ({test: go}: BugReport): string[] =>
   (/^func Test.*\n([\s\S]*?)\n}/m.exec(go?.text ?? '')?.[1] ?? '').split('\n').map((line) => line.trim());
@@ -41,18 +44,25 @@ test('a known bug: the test asserts the event that the fixed release delivers', 
   expect(bodyOf(report).at(-1)).toBe(
     'require.Equal(t, []string{"watch 0: created", "watch 0: DELETE a= at revision 3"}, stream1.events())',
   );
-  expect(report.markdown).toContain(
+  expect(markdownOf(report)).toContain(
     [
       'ctl m1 put a 1 || cannot',
       'ctl m1 del a || cannot',
       // The run has not waited for the compaction, but in real time the watch would race with it.
       'ctl m1 compaction 3 --physical || cannot',
       'watch watch1 m1 etcdctl --endpoints "$(client m1)" watch a --rev=3',
-    ].join('\n  '),
+    ].join('\n'),
   );
-  expect(report.markdown).toContain('with its known bugs fixed');
-  expect(report.markdown).toContain("etcd: etcdsim's model of 3.5.15");
-  expect(report.markdown).toContain('--heartbeat-interval=');
+  expect(markdownOf(report)).toContain('with its known bugs fixed');
+  expect(markdownOf(report)).toContain("etcd: etcdsim's model of 3.5.15");
+  expect(markdownOf(report)).toContain('flags: none');
+  expect(markdownOf(report).match(/^### \w+ \w+/gm)).toEqual([
+    '### What happened',
+    '### What did',
+    '### How can',
+    '### Anything else',
+    '### Etcd version',
+  ]);
 });
 
 test('the id of a lease is a variable, and a key that looks like code stays text', () => {
@@ -70,9 +80,11 @@ test('the id of a lease is a variable, and a key that looks like code stays text
   );
   expect(body.at(-1)).toBe('require.NoError(t, err)');
   expect(report.test?.text).not.toContain('\t"fmt"\n');
-  expect(report.markdown).toContain('````bash\n');
-  expect(report.markdown).toContain('put $\'```\\x0a$(x) `y` "fmt.Print" \\xff\' "$(repeat v 100)" --lease="$lease1"');
-  expect(report.markdown).toContain('error: etcdserver: request is too large');
+  expect(markdownOf(report)).toContain('````bash\n');
+  expect(markdownOf(report)).toContain(
+    'put $\'```\\x0a$(x) `y` "fmt.Print" \\xff\' "$(repeat v 100)" --lease="$lease1"',
+  );
+  expect(markdownOf(report)).toContain('error: etcdserver: request is too large');
 });
 
 const CRASH = {
@@ -85,10 +97,10 @@ test('a failure that needs another fault gets the replay, and no test', () => {
   const faults = [{kind: 'power-off', atUs: 3_020_000, durationUs: 100_000, target: {who: 'all'}}];
   const report = reportOf({...CRASH, faults}, 'ack-before-fsync', BLACK_BOX);
   expect(report.test).toBeUndefined();
-  expect(report.obstacle).toContain('does not show without its other faults (power cut)');
-  expect(report.markdown).toContain('etcdsim replay small.json');
-  expect(report.markdown).not.toContain('```bash');
-  expect(report.markdown).toMatch(
-    /These events led to it:.*a write to \S+\.wal.*the steps of the simulated run.*KV\/Put/s,
+  expect(report.obstacle).toContain('that a shell cannot cause (power cut)');
+  expect(markdownOf(report)).toContain('etcdsim replay small.json');
+  expect(markdownOf(report)).not.toContain('```bash');
+  expect(markdownOf(report)).toMatch(
+    /the steps of the simulated run.*KV\/Put.*The events of that run.*a write to \S+\.wal/s,
   );
 });

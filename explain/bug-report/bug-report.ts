@@ -1,44 +1,45 @@
-// explain/bug-report/bug-report.ts: the minimal reproduction of a failure as a report for etcd's maintainers: Markdown
-// with commands, and a Go test. If neither can show the failure, the report says why and gives the replay.
+// explain/bug-report/bug-report.ts: a failure for etcd's maintainers: a script for bash and a Go test, which are two renderings of
+// one list of steps, and the parts of an issue. If no steps can show the failure, the issue says why and gives the replay.
 
 import {Transcript} from '../../cluster/control/members/transcript.ts';
 import {StepRecording} from '../../cluster/evidence/step-recording.ts';
 import {EXPERIMENTS} from '../../cluster/probes/experiments/experiment-schema.ts';
 import {heldStacksOf} from '../../cluster/probes/experiments/line-traps.ts';
-import {clientOf, type VirtualEngine, virtualEngineOf} from '../../history/engine.ts';
-import {checkNamed} from '../../history/findings/checks.ts';
-import {isRace} from '../../history/findings/data-race.ts';
+import {type VirtualEngine, virtualEngineOf} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
-import {namesOfReleases} from '../../history/overrides.ts';
+import {type Build, namesOfReleases} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import {counted, listed} from '../../reports/format.ts';
+import {counted} from '../../reports/format.ts';
 import {guaranteeOf} from '../../reports/guarantees.ts';
 import {replayLine} from '../../reports/reproduce.ts';
 import type {Story} from '../../reports/story/story.ts';
 import {parseRecordedPlan} from '../../scenarios/plan/plan.ts';
-import {isV2Only} from '../../server-core/release/released.ts';
 import {withRate} from '../binary-story.ts';
 import {playRecord} from '../repeat/repeat-record.ts';
+import type {Action, Start} from '../script/script.ts';
 import {withShownFrames} from '../story/go-stack.ts';
 import type {Seen} from '../story/seen.ts';
 import {storyOf} from '../story/tell.ts';
-import {needsIntermediary, throughLines} from '../story/through.ts';
-import {faultWords} from '../story/words.ts';
-import {failingScript} from './failing-script.ts';
+import {throughLines} from '../story/through.ts';
+import {actionsOf, type FailingScript, failingScript} from './failing-script.ts';
 import {goName} from './go-literal.ts';
 import {goTest} from './go-test.ts';
-import {markdownReport, titleOf} from './markdown.ts';
-import {memberFlags, tlsLines} from './member-flags.ts';
-import {shellScript} from './shell-script.ts';
+import {type ReportParts, titleOf} from './markdown.ts';
+import {memberFlags, programsOf, tlsLines} from './member-flags.ts';
+import {obstacleIn, otherFaultsIn, whyNoScriptFails} from './obstacles.ts';
+import {raceScript} from './race-script.ts';
+import {scriptFile, shellScript} from './shell-script.ts';
 
-/** Each trial executes all of them several times. */
-const CALLS_MAX = 2_000;
+/** Faults that only change when things happen, so that chance can stand in for them. */
+const FAULTS_OF_TIMING = ['stalls', 'function', 'failpoint', 'slow-disk', 'stall-disk', 'bad-link', 'hold-message'];
 /** With so many runs, a test that fails in one of four rarely passes. */
 const TEST_COUNT = 20;
 
 export interface BugReport {
   readonly title: string;
-  readonly markdown: string;
+  readonly parts: ReportParts;
+  /** `builds`: by their names on the PATH; none if the run has used the model. Absent: `obstacle` says why. */
+  readonly script?: {readonly text: string; readonly builds: Readonly<Record<string, Build>>};
   /** Absent: `obstacle` says why. */
   readonly test?: {readonly file: string; readonly text: string; readonly command: string};
   readonly obstacle?: string;
@@ -55,42 +56,85 @@ export function bugReportOf(record: RunRecord, finding: Finding, recordName: str
   const story = isWhole ? storyIn({record, steps, finding}, transcript) : undefined;
   const engine = virtualEngineOf(record);
   const title = titleOf(finding);
-  const environment = environmentOf(record, transcript, engine);
   const parts = {
     finding,
     story,
-    environment,
+    versions: versionsOf(record, engine),
+    configuration: configurationOf(record, transcript.starts, engine),
     recordName,
     replay: replayLine({program: 'etcdsim', record: recordName}),
   };
   const {experiments} = record.scenario === EXPERIMENTS ? parseRecordedPlan(record.plan, recordName) : {};
+  const known = obstacleIn(record, transcript, finding);
+  const script = known === undefined && experiments === undefined ? stepsOf(record, transcript, finding) : undefined;
   if (experiments !== undefined) {
     const [stack = []] = heldStacksOf(record);
-    const obstacle = 'There is no Go test, because the report lists the steps of an experiment.';
-    return {title, obstacle, markdown: markdownReport({...parts, reproduction: {experiments, stack}})};
+    const obstacle = 'There is no script and no Go test, because the report lists the steps of an experiment.';
+    return {title, obstacle, parts: {...parts, reproduction: {experiments, stack}}};
   }
-  const known = obstacleIn(record, transcript, finding);
-  const script = known === undefined ? failingScript(record, transcript, finding) : undefined;
   if (script === undefined) {
-    const obstacle = `There are no commands and no Go test, because ${known ?? whyNoScriptFails(record, finding)}.`;
-    return {title, obstacle, markdown: markdownReport({...parts, reproduction: {obstacle}})};
+    const obstacle = `There is no script and no Go test, because ${known ?? whyNoScriptFails(record, finding)}.`;
+    return {title, obstacle, parts: {...parts, reproduction: {obstacle}}};
   }
+  const comment = [`this failure: ${guaranteeOf(finding).title}.`, '', ...parts.versions];
+  const test = testOf(script, {record, finding, comment});
+  const shell = shellScript(script, engine);
+  const obstacle =
+    shell === undefined
+      ? 'There is no script for bash, because `etcdctl` and `curl` cannot show this difference.'
+      : undefined;
+  const reproduction = {script, shell, obstacle, testFile: test.file, testCommand: test.command};
+  const starts = script.actions.flatMap((action) => (action.do === 'start' ? action.starts : []));
+  return {
+    title,
+    test,
+    parts: {...parts, configuration: configurationOf(record, starts, engine, script), reproduction},
+    ...(shell && {script: {text: scriptFile(shell, comment), builds: buildsOf(script.actions, engine)}}),
+    ...(obstacle !== undefined && {obstacle}),
+  };
+}
+
+function stepsOf(record: RunRecord, transcript: Transcript, finding: Finding): FailingScript | undefined {
+  const inSequence = failingScript(record, transcript, finding);
+  const isRace = otherFaultsIn(record, finding).every((kind) => FAULTS_OF_TIMING.includes(kind));
+  if (inSequence !== undefined || !isRace || virtualEngineOf(record).program === 'model') return inSequence;
+  return raceScript(
+    actionsOf(record, transcript, finding, finding.atUs ?? Number.POSITIVE_INFINITY),
+    transcript,
+    finding,
+  );
+}
+
+interface Subject {
+  readonly record: RunRecord;
+  readonly finding: Finding;
+  /** Its first line ends a sentence. */
+  readonly comment: readonly string[];
+}
+
+function testOf(
+  script: FailingScript,
+  {record, finding, comment: [what, ...more]}: Subject,
+): NonNullable<BugReport['test']> {
   const suffix = record.digest.slice(0, 8).toUpperCase();
   const words = finding.rule.replaceAll(/\W/g, '_');
   const name = `Test${goName(words)}${suffix}`;
-  const comment = [
-    `${name} was written by etcdsim for this failure: ${guaranteeOf(finding).title}.`,
-    '',
-    ...environment,
-  ];
-  const count = script.failedCount === script.runCount ? '' : ` -count ${TEST_COUNT} -failfast`;
-  const test = {
+  const comment = [`${name} was written by etcdsim for ${what}`, ...more];
+  const {rate} = script;
+  const count = rate !== undefined && rate.failedCount === rate.runCount ? '' : ` -count ${TEST_COUNT} -failfast`;
+  return {
     file: `${words}_${suffix.toLowerCase()}_test.go`,
-    text: goTest(script, {name, suffix, comment, engine}),
+    text: goTest(script, {name, suffix, comment, engine: virtualEngineOf(record)}),
     command: `go test -run ${name}${count} .`,
   };
-  const reproduction = {script, shell: shellScript(script, engine), testFile: test.file, testCommand: test.command};
-  return {title, test, markdown: markdownReport({...parts, reproduction})};
+}
+
+function buildsOf(actions: readonly Action[], engine: VirtualEngine): Record<string, Build> {
+  const entries = [...programsOf(actions)].flatMap(([release, program]) => {
+    const build = engine.program === 'binary' ? engine.binaries[release] : undefined;
+    return build === undefined ? [] : [[program, build] as const];
+  });
+  return Object.fromEntries(entries);
 }
 
 function storyIn(seen: Seen, transcript: Transcript): Story {
@@ -110,56 +154,34 @@ function storyIn(seen: Seen, transcript: Transcript): Story {
   return withRate({...story, events: withShownFrames(story.events)}, record.rate);
 }
 
-function environmentOf(record: RunRecord, {starts}: Transcript, engine: VirtualEngine): string[] {
-  const {releases, overrides, plant, members, codeVersion} = record;
+function versionsOf({releases, overrides, plant, codeVersion}: RunRecord, engine: VirtualEngine): string[] {
   const versions = namesOfReleases(releases, overrides).join(', ');
+  return [
+    `etcd: ${engine.program === 'binary' ? versions : `etcdsim's model of ${versions}, and no real build`}`,
+    ...(plant === undefined ? [] : [`deliberate defect of etcdsim: ${plant}`]),
+    `etcdsim: ${codeVersion}`,
+  ];
+}
+
+/** With a script, it is that of the script, which needs less than the run had. */
+function configurationOf(
+  record: RunRecord,
+  starts: readonly Start[],
+  engine: VirtualEngine,
+  script?: FailingScript,
+): string[] {
   const flags = starts.map(({spec}) => {
     const {args, variables} = memberFlags(spec, engine);
     return [...Object.entries(variables).map(([name, text]) => `${name}=${text}`), ...args].join(' ') || 'none';
   });
+  const memberCount = script === undefined ? record.members.length : new Set(starts.map(({member}) => member)).size;
   return [
-    `etcd: ${engine.program === 'binary' ? versions : `etcdsim's model of ${versions}, and no real build`}`,
-    ...(plant === undefined ? [] : [`deliberate defect of etcdsim: ${plant}`]),
-    `cluster: ${counted(members.length, 'member')}`,
+    `cluster: ${counted(memberCount, 'member')}`,
     ...[...new Set(flags)].map((line) => `flags: ${line}`),
-    ...throughLines(record),
-    ...tlsLinesOf(record),
-    `etcdsim: ${codeVersion}`,
+    ...((script?.actions.some((action) => action.do === 'start-proxy') ?? true) ? throughLines(record) : []),
+    ...(script === undefined ? tlsLinesOf(record) : []),
   ];
 }
 
 const tlsLinesOf = (record: RunRecord): string[] =>
   record.plan['tls'] === undefined ? [] : tlsLines(record, parseRecordedPlan(record.plan, 'the record'));
-
-/** What no script has, whatever the failure needs. */
-function obstacleIn(record: RunRecord, {starts, calls}: Transcript, finding: Finding): string | undefined {
-  if (finding.check === 'program' && clientOf(virtualEngineOf(record)) !== undefined)
-    return 'it is your program that has failed';
-  if (isRace(finding)) return 'a data race shows in no response';
-  if (checkNamed(finding.check).needs === 'functions')
-    return 'they compare only responses, and this failure needs a look at the process';
-  if (finding.check === 'tls') return 'it needs certificates, which only the replay makes';
-  if (record.through === 'clientv3' && needsIntermediary(finding))
-    return 'they send plain gRPC, and this failure needs the Go client. In the steps below, an application makes each request with the matching method of clientv3';
-  if (record.excerpt !== undefined || calls.filter(({host}) => host !== 'status').length > CALLS_MAX)
-    return 'the run has too many requests';
-  if (new Set(starts.map(({spec}) => spec.release)).size > 1) return 'the members run more than one release';
-  if (record.releases.some(isV2Only)) return 'this release has only the v2 API';
-  if (record.earlier !== undefined || starts.some(({spec}) => spec.forceNewCluster || spec.isOther === true))
-    return 'the run restores a cluster, or has a second one';
-  const names = [...record.members, ...starts.flatMap(({spec}) => spec.initialCluster.map(({name}) => name))];
-  // They become names of variables and files.
-  return names.every((name) => /^[a-z][a-z\d]*$/i.test(name))
-    ? undefined
-    : 'its members have other names than m1, m2 and so on';
-}
-
-function whyNoScriptFails({timeline}: RunRecord, {atUs: foundUs = Number.POSITIVE_INFINITY}: Finding): string {
-  const kinds = timeline
-    .filter(({atUs}) => atUs <= foundUs)
-    .flatMap((one) => (one.kind === 'fault' ? [one.fault] : one.kind === 'stop' ? [one.how] : []))
-    .filter((kind) => !['kill', 'stop', 'panic'].includes(kind));
-  return kinds.length === 0
-    ? 'its requests do not fail if they are sent one after the other: the failure needs exact timing, or shows only inside a member or in its files'
-    : `they cover only requests, changes of members, kills and restarts, and this failure does not show without its other faults (${listed([...new Set(kinds)].map(faultWords))})`;
-}

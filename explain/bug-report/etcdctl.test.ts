@@ -2,8 +2,9 @@
 
 import {expect, test} from 'vitest';
 import type {Fields} from '../../cluster/protocol/generator/bindings.ts';
+import {gatewayPath} from '../script/gateway-paths.ts';
 import {etcdctlCommand} from './etcdctl.ts';
-import {gatewayBody, gatewayPath} from './gateway.ts';
+import {gatewayBody} from './gateway.ts';
 import {goMessage} from './go-literal.ts';
 
 const LEASE = {$: 'lease', name: 'lease1'};

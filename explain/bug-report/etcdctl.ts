@@ -152,6 +152,7 @@ function positive(value: Plain | undefined): string {
 
 const COMMANDS: Readonly<Record<string, (r: Reader) => string[]>> = {
   'KV/Range': get,
+  'KV/RangeStream': (r) => [...get(r), '--stream'],
   'KV/Put': put,
   'KV/DeleteRange': del,
   'KV/Compact': (r) => ['compaction', positive(r.take('revision')), ...r.flags({physical: '--physical'})],
@@ -169,6 +170,7 @@ const COMMANDS: Readonly<Record<string, (r: Reader) => string[]>> = {
   'Maintenance/Status': () => ['endpoint status'],
   'Maintenance/Alarm': () => ['alarm list'],
   'Maintenance/HashKV': (r) => ['endpoint hashkv', ...r.flags({revision: '--rev='})],
+  'Maintenance/Snapshot': () => ['snapshot save snapshot.db'],
   'Maintenance/Defragment': () => ['defrag'],
   'Maintenance/MoveLeader': (r) => ['move-leader', r.id('targetID')],
   'Auth/AuthEnable': () => ['auth enable'],

@@ -40,6 +40,7 @@ const ASSERTED: Readonly<Record<string, readonly string[]>> = {
 
 /** `named` replaces a value that the cluster has chosen by its variable. */
 export function factsOf(rpc: string, response: Fields, named: (value: Plain) => Plain): Fact[] {
+  if (rpc === 'KV/RangeStream') return factsOf('KV/Range', response, named);
   const [service] = rpc.split('/');
   const unordered = (kind: Fact['kind'], name: string, items: readonly Plain[]): Fact[] => {
     const value = items.map(named).toSorted((a, b) => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1));
@@ -66,6 +67,12 @@ export function factsOf(rpc: string, response: Fields, named: (value: Plain) => 
 function memberLine(member: Fields): string {
   const names = listAt(member, 'peerURLs').map((url) => nameInPeerUrl(textOf(url)) ?? url);
   return `${member['isLearner'] === true ? 'learner' : 'voter'} at ${names.join(' and ')}`;
+}
+
+/** The parts of a RangeStream as the response of a Range: each has some keys, and one has the other fields. */
+export function joinedRange(parts: readonly Fields[]): Fields {
+  const ranges = parts.map((part) => fieldsOf(part['range_response']) ?? {});
+  return {...Object.assign({}, ...ranges), kvs: ranges.flatMap((range) => listAt(range, 'kvs'))};
 }
 
 /** A list or a message comes before its parts, so a test can assert them in this order. */

@@ -2,20 +2,25 @@
 // Guarantee: it was executed. Its last action has a wrong result on the members of the run, and the expected one with
 // each of three seeds on a model without the defect.
 
+import {isDeepStrictEqual} from 'node:util';
 import {partsByHalves, withoutPart} from '../../base/halves.ts';
+import {InputError} from '../../base/input-error.ts';
+import {onlyReads, serviceOf} from '../../base/rpcs.ts';
 import type {Transcript} from '../../cluster/control/members/transcript.ts';
 import {findPlant} from '../../cluster/plants.ts';
 import type {StartSpec} from '../../cluster/port.ts';
 import {virtualEngineOf} from '../../history/engine.ts';
-import {checkNamed} from '../../history/findings/checks.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
 import {hasFlagNamed} from '../../server-core/release/flags.ts';
+import {qualifyFlags} from '../../server-core/server/qualify-flags.ts';
 import {Budget, explanationEvents} from '../repeat/budget.ts';
-import {type Action, variablesIn, variablesUsedBy} from '../script/script.ts';
+import {type Action, rpcOf, variablesIn, variablesUsedBy} from '../script/script.ts';
 import {writeScript} from '../script/write-script.ts';
 import {needsIntermediary, throughIn} from '../story/through.ts';
+import {candidatesOf, flagsIn, withFlags} from './candidates.ts';
+import {crashSignOf} from './crash-sign.ts';
 import {playScript, type Result, type Stage} from './play-script.ts';
 import {withProbes} from './probes.ts';
 import {commonResult, firstWrongResult, type WrongResult} from './wrong-result.ts';
@@ -32,8 +37,10 @@ export interface FailingScript extends Omit<WrongResult, 'index'> {
   readonly correct: readonly (Result | undefined)[];
   /** The expected result is that of a model in which the known bugs of the release are fixed. */
   readonly needsFixes: boolean;
-  readonly failedCount: number;
-  readonly runCount: number;
+  /** In the simulation. Undefined: the script is for a race, which only real time can try. */
+  readonly rate: {readonly failedCount: number; readonly runCount: number} | undefined;
+  /** If the failure is a crash of a binary: a part of its stack. */
+  readonly sign?: string | undefined;
 }
 
 interface Found extends WrongResult {
@@ -42,127 +49,169 @@ interface Found extends WrongResult {
   readonly seed: number;
 }
 
-/** A binary can have flags that the model of its release does not know. */
+/** A binary can have flags that the model of its release does not know, or does not simulate. */
 const withKnownFlags = (spec: StartSpec): StartSpec => ({
   ...spec,
-  flags: Object.fromEntries(
-    Object.entries(spec.flags).filter(([name]) => name.includes(':') || hasFlagNamed(spec.release, name)),
-  ),
+  flags: Object.fromEntries(Object.entries(spec.flags).filter(([name, text]) => isSimulated(spec.release, name, text))),
 });
 
-/** Undefined: no script fails, mostly because the failure needs a fault or concurrent requests. */
+function isSimulated(release: string, name: string, text: string): boolean {
+  if (!name.includes(':') && !hasFlagNamed(release, name)) return false;
+  try {
+    qualifyFlags(release, {[name]: text});
+    return true;
+  } catch (error) {
+    if (error instanceof InputError) return false;
+    throw error;
+  }
+}
+
+/** What the run has done until that time. */
+export const actionsOf = (record: RunRecord, transcript: Transcript, finding: Finding, untilUs: number): Action[] =>
+  writeScript(record, transcript, untilUs, 'shell', needsIntermediary(finding) ? throughIn(record) : undefined);
+
+/** Undefined: no script fails, mostly because the failure needs another fault or concurrent requests. */
 export function failingScript(record: RunRecord, transcript: Transcript, finding: Finding): FailingScript | undefined {
   const engine = virtualEngineOf(record);
   const failing = {engine, ...(record.plant !== undefined && {defects: findPlant(record.plant).defects})};
-  const budget = new Budget(explanationEvents(engine));
-  const isOutage = checkNamed(finding.check).harm === 'outage';
+  const trials = new Trials(failing, finding, new Budget(explanationEvents(engine)));
   const specOf = engine.program === 'binary' ? withKnownFlags : undefined;
   // With all fixes, the model differs from a binary in more than its defect. So it is only the second choice.
   const choices = engine.program === 'model' && record.plant === undefined ? [true] : [false, true];
-  const proxy = needsIntermediary(finding) ? throughIn(record) : undefined;
   const ends = new Set([finding.atUs ?? Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY]);
-  for (const needsFixes of choices) {
-    const correct = {specOf, fixes: needsFixes ? fixableBugsIn(record.releases) : []};
-    const trials = new Trials({failing, correct, isOutage, budget});
-    for (const untilUs of ends) {
-      for (const actions of patientFirst(writeScript(record, transcript, untilUs, 'shell', proxy))) {
-        const found = budget.isSpent ? undefined : trials.find(withProbes(actions));
-        if (found !== undefined) return {...trials.counted(trials.shrunk(found)), needsFixes};
+  for (const untilUs of ends)
+    for (const actions of candidatesOf(actionsOf(record, transcript, finding, untilUs)))
+      for (const needsFixes of choices) {
+        const correct = {specOf, isReference: true, fixes: needsFixes ? fixableBugsIn(record.releases) : []};
+        const script = trials.shortest(withProbes(actions), correct);
+        if (script !== undefined) return {...script, needsFixes, sign: crashSignOf(finding)};
       }
-    }
-  }
   return undefined;
-}
-
-/** Without `physical`, a compaction goes on after its response, and in real time the next step races with it. */
-function patientFirst(actions: readonly Action[]): (readonly Action[])[] {
-  const patient = actions.map((action) =>
-    action.do === 'call' && action.rpc === 'KV/Compact' && action.request['physical'] !== true
-      ? {...action, request: {...action.request, physical: true}}
-      : action,
-  );
-  return patient.every((action, at) => action === actions[at]) ? [actions] : [patient, actions];
-}
-
-interface TrialOptions {
-  readonly failing: Stage;
-  readonly correct: Stage;
-  readonly isOutage: boolean;
-  readonly budget: Budget;
 }
 
 /** Without the first ones, real members would differ from the simulated ones in ways that no trial shows. */
 const isRemovable = (action: Action, at: number): boolean =>
   at > 0 && !['identify', 'lead', 'await', 'start-proxy'].includes(action.do);
 
-class Trials {
-  private readonly options: TrialOptions;
+const bindsNothing = (action: Action): boolean => !('binds' in action) || action.binds === undefined;
 
-  constructor(options: TrialOptions) {
-    this.options = options;
+/** Each group is first removed as a whole, which leaves few actions to be tried one by one. */
+const SELDOM_NEEDED: readonly ((action: Action, correct: Result | undefined) => boolean)[] = [
+  ({isProbe}) => isProbe === true,
+  (action) => bindsNothing(action) && serviceOf(rpcOf(action) ?? '/') !== 'Auth',
+  (action, correct) => correct?.kind !== 'ok' || (action.do === 'http' && rpcOf(action) === undefined),
+  (action) => bindsNothing(action) && rpcOf(action) !== undefined && onlyReads(rpcOf(action) ?? ''),
+  (action) => ['sleep', 'stop', 'start'].includes(action.do),
+];
+
+class Trials {
+  private readonly failing: Stage;
+  private readonly finding: Finding;
+  private readonly budget: Budget;
+  /** By script and seed. The failing members are the dear ones, and they do not depend on what is expected. */
+  private readonly played = new Map<string, readonly Result[]>();
+
+  constructor(failing: Stage, finding: Finding, budget: Budget) {
+    this.failing = failing;
+    this.finding = finding;
+    this.budget = budget;
   }
 
-  /** The script up to its first wrong result. */
-  find(actions: readonly Action[], seeds = FAILING_SEEDS): Found | undefined {
-    const {failing, correct: stage, isOutage} = this.options;
-    const runs = CORRECT_RUNS.map((pause, at) => playScript(withPauses(actions, pause), stage, at + 1));
+  shortest(actions: readonly Action[], correct: Stage): Omit<FailingScript, 'needsFixes'> | undefined {
+    const found = this.budget.isSpent ? undefined : this.find(actions, correct);
+    if (found === undefined) return undefined;
+    const best = this.shrunk(found, correct);
+    const failed = FAILING_SEEDS.filter((seed) => seed === best.seed || this.wrongIn(best, seed) !== undefined);
+    const rate = {failedCount: failed.length, runCount: FAILING_SEEDS.length};
+    return {...withoutUnusedVariables(best), expected: best.expected, got: best.got, rate};
+  }
+
+  private wrongIn({actions, correct}: Pick<Found, 'actions' | 'correct'>, seed: number): WrongResult | undefined {
+    const key = JSON.stringify([actions, seed]);
+    const results = this.played.getOrInsertComputed(key, () => playScript(actions, this.failing, seed));
+    return firstWrongResult({actions, correct, results}, this.finding);
+  }
+
+  /** The script up to its first wrong result. With `like`, only that result of the last action will do. */
+  private find(actions: readonly Action[], stage: Stage, like?: Found): Found | undefined {
+    const runs: Result[][] = [];
+    for (const [at, pause] of CORRECT_RUNS.entries()) {
+      runs.push(playScript(withPauses(actions, pause), stage, at + 1));
+      if (like !== undefined && runs[at]?.at(-1)?.kind !== like.expected.kind) return undefined;
+    }
     const correct = actions.map((_, at) => commonResult(runs.map((results) => results[at])));
     const found: (WrongResult & {readonly seed: number})[] = [];
     // What two seeds show is less likely to be a matter of timing than what one shows.
     const repeated = () => found.find((one) => found.some((other) => other !== one && other.index === one.index));
-    for (const seed of seeds) {
-      const wrong = firstWrongResult(correct, playScript(actions, failing, seed), isOutage);
+    for (const seed of like === undefined ? FAILING_SEEDS : [like.seed]) {
+      const wrong = this.wrongIn({actions, correct}, seed);
       if (wrong !== undefined) found.push({...wrong, seed});
       if (repeated() !== undefined) break;
     }
     const wrong = repeated() ?? found[0];
     if (wrong === undefined) return undefined;
+    if (like !== undefined && (wrong.index !== actions.length - 1 || wrong.got.kind !== like.got.kind))
+      return undefined;
     const isKept = (_: unknown, at: number): boolean =>
       at <= wrong.index && runs.every((results) => results[at]?.kind !== 'skipped');
-    return {...wrong, actions: actions.filter(isKept), correct: correct.filter(isKept)};
+    // The bug can make a step fail before any step shows it, as the call that crashes a member does.
+    const results = this.played.get(JSON.stringify([actions, wrong.seed])) ?? [];
+    const certain = correct.map((one, at) => (commonResult([one, results[at]]) === undefined ? undefined : one));
+    return {
+      ...wrong,
+      actions: actions.filter(isKept),
+      correct: certain.with(wrong.index, correct[wrong.index]).filter(isKept),
+    };
   }
 
-  shrunk(first: Found): Found {
-    const {budget} = this.options;
+  private shrunk(first: Found, stage: Stage): Found {
+    const {budget} = this;
     let best = first;
+    const attempt = (actions: readonly Action[]): void => {
+      if (!budget.isSpent && !isDeepStrictEqual(actions, best.actions)) best = this.find(actions, stage, best) ?? best;
+    };
     const tryWithout = (removed: readonly Action[]): void => {
       const rest = best.actions.filter((action) => !removed.includes(action));
-      // A wait is only for the call after it.
-      const actions = rest.filter((action, at) => action.do !== 'await' || !isNeedless(action, rest[at + 1]));
-      const found = actions.length < best.actions.length ? this.find(actions, [best.seed]) : undefined;
-      if (found !== undefined && found.actions.at(-1) === first.actions.at(-1) && found.got.kind === first.got.kind)
-        best = found;
+      attempt(rest.filter((_, at) => !isNeedlessWait(rest, at)));
     };
     const removable = (): Action[] => best.actions.slice(0, -1).filter(isRemovable);
-    tryWithout(removable().filter(({isProbe}) => isProbe));
+    for (const isInGroup of SELDOM_NEEDED)
+      tryWithout(removable().filter((action) => isInGroup(action, best.correct[best.actions.indexOf(action)])));
+    attempt(withFlags(best.actions, () => false));
     for (const part of partsByHalves(() => removable().length, {isOnePass: true, isOver: () => budget.isSpent})) {
       const kept = withoutPart(removable(), part);
       tryWithout(removable().filter((action) => !kept.includes(action)));
     }
+    for (const flag of flagsIn(best.actions)) attempt(withFlags(best.actions, (name) => name !== flag));
     return best;
   }
+}
 
-  counted({actions, correct, expected, got, seed}: Found): Omit<FailingScript, 'needsFixes'> {
-    const {failing, isOutage} = this.options;
-    const failed = FAILING_SEEDS.filter(
-      (one) => one === seed || firstWrongResult(correct, playScript(actions, failing, one), isOutage) !== undefined,
-    );
-    const asserted = expected.kind === 'ok' ? expected.facts.flatMap(({value}) => variablesIn(value)) : [];
-    const used = new Set([...actions.flatMap(variablesUsedBy), ...asserted].map(({name}) => name));
-    const isKept = (_: unknown, at: number): boolean => {
-      const action = actions[at];
-      return action?.do !== 'identify' || used.has(action.variable.name);
-    };
-    const plain = actions.map((action) =>
-      action.do === 'call' && !used.has(action.binds?.variable.name ?? '') ? {...action, binds: undefined} : action,
-    );
-    const counts = {failedCount: failed.length, runCount: FAILING_SEEDS.length};
-    return {actions: plain.filter(isKept), correct: correct.filter(isKept), expected, got, ...counts};
-  }
+/** Go does not compile a variable that is not used. */
+export function withoutUnusedVariables({
+  actions,
+  correct,
+  expected,
+}: Pick<FailingScript, 'actions' | 'correct' | 'expected'>): Pick<FailingScript, 'actions' | 'correct'> {
+  const asserted = expected.kind === 'ok' ? expected.facts.flatMap(({value}) => variablesIn(value)) : [];
+  const used = new Set([...actions.flatMap(variablesUsedBy), ...asserted].map(({name}) => name));
+  const isKept = (_: unknown, at: number): boolean => {
+    const action = actions[at];
+    return action?.do !== 'identify' || used.has(action.variable.name);
+  };
+  const plain = actions.map((action) =>
+    'binds' in action && !used.has(action.binds?.variable.name ?? '') ? {...action, binds: undefined} : action,
+  );
+  return {actions: plain.filter(isKept), correct: correct.filter(isKept)};
 }
 
 const withPauses = (actions: readonly Action[], pause: (us: number) => number): Action[] =>
   actions.map((action) => (action.do === 'sleep' ? {...action, us: Math.round(pause(action.us))} : action));
 
-const isNeedless = ({member}: {readonly member: string}, next: Action | undefined): boolean =>
-  next !== undefined && (next.do !== 'call' || next.member !== member);
+/** A wait is only for the request after it, and only if something has disturbed the cluster. */
+function isNeedlessWait(actions: readonly Action[], at: number): boolean {
+  const [action, next] = [actions[at], actions[at + 1]];
+  if (action?.do !== 'await' || next === undefined) return false;
+  const isDisturbed = actions.slice(1, at).some((one) => ['start', 'stop', 'cut', 'signal'].includes(one.do));
+  return !isDisturbed || (next.do !== 'call' && next.do !== 'http') || next.member !== action.member;
+}

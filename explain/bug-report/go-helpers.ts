@@ -4,6 +4,8 @@
 
 import {SECOND_US} from '../../base/time-units.ts';
 import {CALL_US, EVENTS_US, MOVED, PATIENCE_US, PROXY} from '../script/script.ts';
+import {GO_FAULT_HELPERS} from './go-fault-helpers.ts';
+import {GO_HTTP_HELPERS} from './go-http-helpers.ts';
 
 const seconds = (us: number): string => `${us / SECOND_US}*time.Second`;
 
@@ -16,12 +18,15 @@ type OwnCluster struct {
 	conns map[string]*grpc.ClientConn
 	flags []string
 	env   map[string]string
+	// started has each process of a name, also after its end.
+	started map[string][]*expect.ExpectProcess
 }
 
 func newOwnCluster(t *testing.T, names ...string) *OwnCluster {
 	epc, err := e2e.InitEtcdProcessCluster(t, e2e.NewConfig(e2e.WithClusterSize(len(names)), e2e.WithKeepDataDir(true)))
 	require.NoError(t, err)
 	c := &OwnCluster{t: t, names: names, procs: map[string]e2e.EtcdProcess{}, conns: map[string]*grpc.ClientConn{}}
+	c.started = map[string][]*expect.ExpectProcess{}
 	for i, name := range names {
 		c.procs[name] = epc.Procs[i]
 	}
@@ -73,6 +78,11 @@ func (c *OwnCluster) start(names ...string) error {
 	for range names {
 		all = errors.Join(all, <-results)
 	}
+	for _, name := range names {
+		if proc := c.procs[name]; proc.IsRunning() {
+			c.started[name] = append(c.started[name], proc.Logs().(*expect.ExpectProcess))
+		}
+	}
 	return all
 }
 
@@ -92,13 +102,29 @@ const CONNECTION = `
 // conn leads to one member. Unlike clientv3, it neither chooses another one nor repeats a call.
 func (c *OwnCluster) conn(name string) *grpc.ClientConn {
 	if c.conns[name] == nil {
-		address := strings.TrimPrefix(c.procs[name].Config().ClientURL, "http://")
-		options := grpc.WithDefaultCallOptions(grpc.WaitForReady(true), grpc.MaxCallRecvMsgSize(math.MaxInt32))
-		conn, err := grpc.NewClient("passthrough:///"+address, grpc.WithTransportCredentials(insecure.NewCredentials()), options)
-		require.NoError(c.t, err)
-		c.conns[name] = conn
+		c.conns[name] = c.dial(name)
 	}
 	return c.conns[name]
+}
+`;
+
+const DIAL = `
+func (c *OwnCluster) dial(name string) *grpc.ClientConn {
+	options := grpc.WithDefaultCallOptions(grpc.WaitForReady(true), grpc.MaxCallRecvMsgSize(math.MaxInt32))
+	conn, err := grpc.NewClient("passthrough:///"+c.address(name), grpc.WithTransportCredentials(insecure.NewCredentials()), options)
+	require.NoError(c.t, err)
+	c.t.Cleanup(func() { conn.Close() })
+	return conn
+}
+`;
+
+const ADDRESS = `
+// address is where clients reach a member, or the proxy.
+func (c *OwnCluster) address(name string) string {
+	if name == "${PROXY}" {
+		return "127.0.0.1:" + strconv.Itoa(e2e.EtcdProcessBasePort+5*len(c.names))
+	}
+	return strings.TrimPrefix(c.procs[name].Config().ClientURL, "http://")
 }
 `;
 
@@ -107,21 +133,17 @@ const START_PROXY = `
 func (c *OwnCluster) startProxy(command string, members []string, flags ...string) *expect.ExpectProcess {
 	var endpoints []string
 	for _, name := range members {
-		endpoints = append(endpoints, strings.TrimPrefix(c.procs[name].Config().ClientURL, "http://"))
+		endpoints = append(endpoints, c.address(name))
 	}
-	address := fmt.Sprintf("127.0.0.1:%d", e2e.EtcdProcessBasePort+5*len(c.names))
-	args := []string{e2e.BinPath.Etcd, command, "start", "--endpoints=" + strings.Join(endpoints, ","), "--listen-addr=" + address}
+	args := []string{e2e.BinPath.Etcd, command, "start", "--endpoints=" + strings.Join(endpoints, ","), "--listen-addr=" + c.address("${PROXY}")}
 	proc, err := e2e.SpawnCmd(append(args, flags...), nil)
 	require.NoError(c.t, err)
+	c.started["${PROXY}"] = append(c.started["${PROXY}"], proc)
 	c.t.Cleanup(func() {
 		_ = proc.Signal(os.Kill)
 		proc.Wait()
 		_ = proc.Close()
 	})
-	options := grpc.WithDefaultCallOptions(grpc.WaitForReady(true), grpc.MaxCallRecvMsgSize(math.MaxInt32))
-	c.conns["${PROXY}"], err = grpc.NewClient("passthrough:///"+address, grpc.WithTransportCredentials(insecure.NewCredentials()), options)
-	require.NoError(c.t, err)
-	c.t.Cleanup(func() { c.conns["${PROXY}"].Close() })
 	require.NoError(c.t, c.await("${PROXY}"))
 	return proc
 }
@@ -184,14 +206,64 @@ func (c *OwnCluster) lead(id uint64, among ...string) {
 `;
 
 const KEEP_ALIVE = `
-func (c *OwnCluster) keepAlive(ctx context.Context, name string, req *pb.LeaseKeepAliveRequest) (*pb.LeaseKeepAliveResponse, error) {
-	stream, err := pb.NewLeaseClient(c.conn(name)).LeaseKeepAlive(ctx)
+func (c *OwnCluster) keepAlive(ctx context.Context, conn *grpc.ClientConn, req *pb.LeaseKeepAliveRequest) (*pb.LeaseKeepAliveResponse, error) {
+	stream, err := pb.NewLeaseClient(conn).LeaseKeepAlive(ctx)
 	if err != nil {
 		return nil, err
 	}
 	// If this fails, Recv has the reason.
 	_ = stream.Send(req)
 	return stream.Recv()
+}
+`;
+
+const RANGE_STREAM = `
+// rangeStream joins the parts of the response: each has some keys, and one has the other fields.
+func (c *OwnCluster) rangeStream(ctx context.Context, conn *grpc.ClientConn, req *pb.RangeRequest) (*pb.RangeResponse, error) {
+	stream, err := pb.NewKVClient(conn).RangeStream(ctx, req)
+	whole := &pb.RangeResponse{}
+	for err == nil {
+		var part *pb.RangeStreamResponse
+		if part, err = stream.Recv(); err == nil {
+			one := part.RangeResponse
+			whole.Kvs = append(whole.Kvs, one.GetKvs()...)
+			if one.GetHeader() != nil {
+				whole.Header = one.Header
+			}
+			whole.Count, whole.More = max(whole.Count, one.GetCount()), whole.More || one.GetMore()
+		}
+	}
+	if errors.Is(err, io.EOF) {
+		return whole, nil
+	}
+	return nil, err
+}
+`;
+
+const SNAPSHOT = `
+// snapshot reads the stream to its end.
+func (c *OwnCluster) snapshot(ctx context.Context, conn *grpc.ClientConn, req *pb.SnapshotRequest) (last *pb.SnapshotResponse, err error) {
+	stream, err := pb.NewMaintenanceClient(conn).Snapshot(ctx, req)
+	for err == nil {
+		last, err = stream.Recv()
+	}
+	if errors.Is(err, io.EOF) {
+		return last, nil
+	}
+	return nil, err
+}
+`;
+
+const USE_PROGRAM = `
+// useProgram chooses the program of the member's next start: the build under test, or another release from the PATH.
+func (c *OwnCluster) useProgram(name, program string) {
+	path := e2e.BinPath.Etcd
+	if program != "etcd" {
+		var err error
+		path, err = exec.LookPath(program)
+		require.NoError(c.t, err)
+	}
+	c.procs[name].Config().ExecPath = path
 }
 `;
 
@@ -314,6 +386,11 @@ func (s *OwnStream) events() []string {
 
 /** Each by the call that needs it. A helper uses only those after it. */
 export const GO_HELPERS: readonly (readonly [call: string, code: string])[] = [
+  ...GO_FAULT_HELPERS,
+  ...GO_HTTP_HELPERS,
+  ['c.useProgram(', USE_PROGRAM],
+  ['c.rangeStream(', RANGE_STREAM],
+  ['c.snapshot(', SNAPSHOT],
   ['c.startProxy(', START_PROXY],
   ['c.memberID(', MEMBER_ID],
   ['c.lead(', LEAD],
@@ -325,12 +402,37 @@ export const GO_HELPERS: readonly (readonly [call: string, code: string])[] = [
   ['c.watch(', WATCH],
   ['.events(', EVENTS],
   ['c.conn(', CONNECTION],
+  ['c.dial(', DIAL],
+  ['c.address(', ADDRESS],
   ['c.ctx(', CONTEXT],
 ];
 
 /** In the groups of etcd's style. Each is imported if the code uses its last part, or its name before the space. */
 export const GO_IMPORTS: readonly (readonly string[])[] = [
-  ['context', 'errors', 'fmt', 'maps', 'math', 'os', 'slices', 'strings', 'sync', 'testing', 'time'],
+  [
+    'context',
+    'encoding/base64',
+    'encoding/json',
+    'errors',
+    'fmt',
+    'io',
+    'maps',
+    'math',
+    'math/big',
+    'net',
+    'net/http',
+    'os',
+    'os/exec',
+    'regexp',
+    'slices',
+    'strconv',
+    'strings',
+    'sync',
+    'sync/atomic',
+    'syscall',
+    'testing',
+    'time',
+  ],
   [
     'github.com/stretchr/testify/require',
     'google.golang.org/grpc',

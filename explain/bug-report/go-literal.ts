@@ -3,7 +3,7 @@
 import {type Fields, fieldsOf} from '../../cluster/protocol/generator/bindings.ts';
 import {type FieldShape, type Plain, sharedCodec} from '../../cluster/protocol/generator/codec.ts';
 import {bytesOfText, escapedBytes, splitFiller} from '../script/messages.ts';
-import {type Variable, variableOf} from '../script/script.ts';
+import {type Template, type Variable, variableOf} from '../script/script.ts';
 
 /** The types that are not in etcdserverpb. */
 const PACKAGES: readonly (readonly [types: RegExp, name: string])[] = [
@@ -30,6 +30,15 @@ export function goBytes(bytes: string): string {
 export const goText = (text: string): string => goBytes(bytesOfText(text));
 
 export const goVariable = ({$, name}: Variable): string => ($ === 'url' ? `c.peerURL(${goText(name)})` : name);
+
+export function goTemplate(template: Template): string {
+  const parts = template.map((part) => {
+    if (typeof part === 'string') return goText(part);
+    if (part.$ === 'key') return `base64.StdEncoding.EncodeToString(${part.name})`;
+    return part.$ === 'lease' || part.$ === 'member' ? `fmt.Sprint(${part.name})` : goVariable(part);
+  });
+  return parts.join('+') || '""';
+}
 
 export function goMessage(type: string, message: Fields): string {
   const own = `${packageOf(type)}.${type}`;

@@ -43,7 +43,7 @@ function filled(type, variant, depth = 0) {
 const ok = (facts = []) => ({kind: 'ok', facts});
 const call = (rpc, request, more = {}) => ({do: 'call', member: 'm1', rpc, request, ...more});
 const answered = (rpc, variant, named = (value) => value) =>
-  ok(factsOf(rpc, filled(responseTypeOf(rpc), variant), named));
+  ok(factsOf(rpc, filled(responseTypeOf(rpc === 'KV/RangeStream' ? 'KV/Range' : rpc), variant), named));
 const spec = {
   release: '3.7.5',
   flags: {'snapshot-count': '5'},
@@ -58,9 +58,10 @@ const script = (actions, expected = ok()) => ({
   expected,
 });
 
-/** As in write-script.ts: scripts leave out gRPC's health service, and the streams that only read. */
+/** As in write-script.ts: scripts leave out gRPC's health service, and the streams that never end. */
 const RPCS = sharedCodec().names.filter(
-  (rpc) => !rpc.startsWith('Health/') && (!sharedCodec().rpc(rpc).streaming || rpc === 'Lease/LeaseKeepAlive'),
+  (rpc) =>
+    !rpc.startsWith('Health/') && (!sharedCodec().rpc(rpc).streaming || /KeepAlive|RangeStream|Snapshot/.test(rpc)),
 );
 
 /** Some calls come twice, because only the first declares `err`. With a revision, a change of members is repeated. */
@@ -120,6 +121,51 @@ function ofOtherActions() {
   ];
 }
 
+const page = (more = {}) => ({
+  do: 'http',
+  member: 'm1',
+  method: 'POST',
+  path: '/v3/kv/range',
+  headers: {},
+  body: [],
+  ...more,
+});
+
+function ofPages() {
+  const withVariables = Object.values(CHOSEN).map(({kind, path}) => {
+    const variable = {$: kind, name: 'chosen1'};
+    const user = page({headers: {authorization: [variable]}, body: [TEXT, variable, {$: 'url', name: 'm2'}]});
+    return script([page({binds: {variable, path}}), user], ok([{path, kind: 'number', value: variable}]));
+  });
+  return [
+    ...withVariables,
+    script([page(), page(), page()], answered('KV/Range', 0)),
+    script([page()], answered('Auth/UserGet', 0)),
+    script([page()], {kind: 'rejected', error: TEXT, httpStatus: 400}),
+  ];
+}
+
+function ofFaultsAndRaces() {
+  const load = (rpc) => ({...call(rpc, {}, {token: 'text'}), do: 'load'});
+  const proxy = {do: 'start-proxy', through: {program: 'grpc-proxy'}, members: ['m1']};
+  const older = {do: 'start', starts: [{member: 'm2', spec: {...spec, release: '3.6.14'}}]};
+  return [
+    script([{do: 'signal', member: 'm1', signal: 'SIGSTOP'}, older]),
+    script([
+      {do: 'cut', links: [['m1', 'm2']]},
+      {do: 'cut', links: []},
+    ]),
+    script([proxy, {do: 'is-running', member: 'proxy'}]),
+    script([
+      load('KV/Range'),
+      load('Maintenance/Snapshot'),
+      {do: 'rounds', count: 2},
+      call('KV/Put', {}),
+      {do: 'no-crash', sign: TEXT},
+    ]),
+  ];
+}
+
 const fileOf = (one, at) =>
   goTest(one, {name: `TestScript${at}`, suffix: `N${at}`, comment: ['A comment.'], engine: MODEL});
 
@@ -139,7 +185,12 @@ function errorsIn(files) {
 test.skipIf(go === undefined)('every call, variable, action and assertion compiles', {timeout: 600_000}, () => {
   expect(RPCS).toEqual(expect.arrayContaining(['KV/Txn', 'Auth/RoleGrantPermission', 'Election/Proclaim']));
   // Most RPCs have no alternatives, so their variants give the same file.
-  const texts = new Map([...ofCalls(), ...ofVariables(), ...ofOtherActions()].map((one) => [fileOf(one, 0), one]));
+  const texts = new Map(
+    [...ofCalls(), ...ofVariables(), ...ofOtherActions(), ...ofPages(), ...ofFaultsAndRaces()].map((one) => [
+      fileOf(one, 0),
+      one,
+    ]),
+  );
   expect(errorsIn([...texts.values()].map(fileOf))).toBe('');
 });
 

@@ -6,12 +6,21 @@ import {argumentsOf} from '../../cluster/engines/binary/real-flags.ts';
 import type {Plain} from '../../cluster/protocol/generator/codec.ts';
 import type {VirtualEngine} from '../../history/engine.ts';
 import {requestTypeOf} from '../script/messages.ts';
-import {type Action, type ActionOf, idOf, isRepeated, PROXY, type Request, variableOf} from '../script/script.ts';
+import {
+  type Action,
+  type ActionOf,
+  idOf,
+  isRepeated,
+  PROXY,
+  type Request,
+  type Variable,
+  variableOf,
+} from '../script/script.ts';
 import type {Fact} from './facts.ts';
 import type {FailingScript} from './failing-script.ts';
 import {GO_CLUSTER, GO_HELPERS, GO_IMPORTS} from './go-helpers.ts';
-import {goBytes, goMessage, goName, goText, goVariable, packageOf} from './go-literal.ts';
-import {initialClusterOf, machinesOf, memberFlags} from './member-flags.ts';
+import {goBytes, goMessage, goName, goTemplate, goText, goVariable, packageOf} from './go-literal.ts';
+import {initialClusterOf, machinesOf, memberFlags, programsOf} from './member-flags.ts';
 import type {Result} from './play-script.ts';
 
 export interface GoTestOptions {
@@ -28,7 +37,9 @@ export function goTest(script: FailingScript, {name, suffix, comment, engine}: G
   const body = new BodyWriter(script, engine).lines();
   const machines = machinesOf(script.actions).map(goText).join(', ');
   const own = (code: string): string =>
-    code.replaceAll('newOwnCluster', `newCluster${suffix}`).replaceAll(/Own(Cluster|Stream)/g, `etcdsim$1${suffix}`);
+    code
+      .replaceAll('newOwnCluster', `newCluster${suffix}`)
+      .replaceAll(/Own(Cluster|Stream|Page)/g, `etcdsim$1${suffix}`);
   const statements = ['e2e.BeforeTest(t)', own(`c := newOwnCluster(t, ${machines})`), ...body];
   const test = [
     ...comment.map((line) => `// ${line.replaceAll(/[\p{Cc}\ufeff]/gu, ' ')}`.trimEnd()),
@@ -60,6 +71,7 @@ class BodyWriter {
   /** What the lines so far have set, by what they set. */
   private readonly settings = new Map<string, string>([['c.env', 'c.env = map[string]string{}']]);
   private hasError = false;
+  private pageCount = 0;
 
   constructor(script: FailingScript, engine: VirtualEngine) {
     this.script = script;
@@ -68,11 +80,16 @@ class BodyWriter {
 
   lines(): string[] {
     const {actions, correct, expected} = this.script;
-    return actions.flatMap((action, at) =>
-      at < actions.length - 1
-        ? this.linesOf(action, correct[at]?.kind === 'ok' ? {kind: 'ok', facts: []} : undefined)
-        : ['', '// This is what fails.', ...this.linesOf(action, expected)],
-    );
+    const roundsAt = actions.findIndex((action) => action.do === 'rounds');
+    const lines = actions.flatMap((action, at) => {
+      const own =
+        at < actions.length - 1
+          ? this.linesOf(action, correct[at]?.kind === 'ok' ? {kind: 'ok', facts: []} : undefined)
+          : ['', '// This is what fails.', ...this.linesOf(action, expected)];
+      return own.map((line) => (roundsAt >= 0 && at > roundsAt && line !== '' ? `\t${line}` : line));
+    });
+    const relay = actions.some((action) => action.do === 'cut') ? ['cutLinks := c.relay()'] : [];
+    return [...relay, ...lines, ...(roundsAt < 0 ? [] : ['}'])];
   }
 
   /** `expected` undefined: any result will do. */
@@ -94,6 +111,22 @@ class BodyWriter {
       }
       case 'stop':
         return [`c.stop(${goText(action.member)}, e2e.EtcdProcess.${action.signal === 'SIGKILL' ? 'Kill' : 'Stop'})`];
+      case 'signal':
+        return [`c.signal(${goText(action.member)}, syscall.${action.signal})`];
+      case 'cut':
+        return [`cutLinks(${action.links.map((link) => goText(link.join('-'))).join(', ')})`];
+      case 'http':
+        return this.http(action, expected);
+      case 'load':
+        return [
+          `c.load(${[goText(action.member), `[]string{${metadataOf(action).join(', ')}}`].join(', ')}, func(ctx context.Context, conn *grpc.ClientConn) {`,
+          `\t_, _ = ${callOf(action, 'ctx', 'conn')}`,
+          '})',
+        ];
+      case 'rounds':
+        return [`for range ${action.count} {`];
+      case 'no-crash':
+        return [`require.NotContains(t, c.crashes(), ${goText(action.sign)})`];
       case 'identify':
         return [`${action.variable.name} := c.memberID(${goText(action.member)})`];
       case 'lead':
@@ -124,7 +157,7 @@ class BodyWriter {
         const member = goText(action.member);
         return expected === undefined
           ? []
-          : [`require.True(t, c.procs[${member}].IsRunning(), "the member has exited")`];
+          : ['time.Sleep(time.Second)', `require.True(t, c.procs[${member}].IsRunning(), "the member has exited")`];
       }
     }
   }
@@ -139,7 +172,13 @@ class BodyWriter {
         ...this.once('c.env', `c.env = map[string]string{${pairs.join(', ')}}`),
       ];
       const own = `c.configure(${[goText(member), goText(spec.initialClusterState), ...peers].join(', ')})`;
-      return [...shared, ...this.once(member, own, JSON.stringify([own, args, variables]))];
+      const programs = programsOf(this.script.actions);
+      const program = `c.useProgram(${goText(member)}, ${goText(programs.get(spec.release) ?? '')})`;
+      return [
+        ...shared,
+        ...(programs.size > 1 ? [program] : []),
+        ...this.once(member, own, JSON.stringify([own, args, variables])),
+      ];
     });
   }
 
@@ -150,13 +189,9 @@ class BodyWriter {
   }
 
   private call(action: ActionOf<'call'>, expected: Result | undefined): string[] {
-    const {rpc, member, request, binds} = action;
-    const [service = '', method] = rpc.split('/');
-    const [context, message] = [`c.ctx(${metadataOf(action).join(', ')})`, goMessage(requestTypeOf(rpc), request)];
-    const call =
-      rpc === 'Lease/LeaseKeepAlive'
-        ? `c.keepAlive(${context}, ${goText(member)}, ${message})`
-        : `${packageOf(service)}.New${service}Client(c.conn(${goText(member)})).${method}(${context}, ${message})`;
+    const {rpc, member, binds} = action;
+    const [, method] = rpc.split('/');
+    const call = callOf(action, `c.ctx(${metadataOf(action).join(', ')})`, `c.conn(${goText(member)})`);
     const facts = factsIn(expected);
     const response = binds === undefined ? (facts.length === 0 ? '_' : 'resp') : `${binds.variable.name}Resp`;
     const isDeclared = isRepeated(action) ? this.hasError : this.hasError && response === '_';
@@ -179,6 +214,29 @@ class BodyWriter {
     ];
   }
 
+  private http({member, method, path, headers, body, binds}: ActionOf<'http'>, expected: Result | undefined): string[] {
+    const pairs = Object.entries(headers).flatMap(([name, text]) => [goText(name), goTemplate(text)]);
+    const page = `page${++this.pageCount}`;
+    const sent = `${page} := c.http(${[goText(member), goText(method), goText(path), goTemplate(body), ...pairs].join(', ')})`;
+    const hasStatus = (status: number | undefined): string =>
+      `require.Equal(t, ${status}, ${page}.status, ${page}.body)`;
+    if (expected?.kind === 'rejected')
+      return [
+        sent,
+        hasStatus(expected.httpStatus),
+        `require.Contains(t, ${page}.body, ${goText(expected.error.replace(/".*/s, ''))})`,
+      ];
+    if (expected === undefined && binds === undefined) return [sent, `t.Log("this may fail:", ${page}.status)`];
+    return [
+      sent,
+      hasStatus(200),
+      ...(binds === undefined
+        ? []
+        : [`${binds.variable.name} := ${page}.${READERS[binds.variable.$](pathIn(binds.path))}`]),
+      ...factsIn(expected).map((fact) => pageAssertion(fact, page)),
+    ];
+  }
+
   private watch(action: ActionOf<'watch'>): string[] {
     const stream = `stream${action.stream}`;
     const opened = `${stream} := c.watch(${[goText(action.member), ...metadataOf(action)].join(', ')})`;
@@ -189,6 +247,56 @@ class BodyWriter {
 }
 
 const factsIn = (result: Result | undefined): readonly Fact[] => (result?.kind === 'ok' ? result.facts : []);
+
+/** The streams that a helper treats like a call. */
+const STREAM_HELPERS: Readonly<Record<string, string>> = {
+  'Lease/LeaseKeepAlive': 'keepAlive',
+  'KV/RangeStream': 'rangeStream',
+  'Maintenance/Snapshot': 'snapshot',
+};
+
+/** `context` and `connection`: Go expressions. */
+function callOf({rpc, request}: Request, context: string, connection: string): string {
+  const [service = '', method] = rpc.split('/');
+  const [helper, message] = [STREAM_HELPERS[rpc], goMessage(requestTypeOf(rpc), request)];
+  return helper === undefined
+    ? `${packageOf(service)}.New${service}Client(${connection}).${method}(${context}, ${message})`
+    : `c.${helper}(${context}, ${connection}, ${message})`;
+}
+
+const pathIn = (path: Fact['path']): string =>
+  path.map((part) => (typeof part === 'number' ? part : goText(part))).join(', ');
+
+/** The call of a page that gives the value of each kind of variable. */
+const READERS: Readonly<Record<Variable['$'], (path: string) => string>> = {
+  lease: (path) => `number(${path}).Int64()`,
+  member: (path) => `number(${path}).Uint64()`,
+  key: (path) => `bytes(${path})`,
+  token: (path) => `text(${path})`,
+  url: (path) => `text(${path})`,
+};
+
+/** The gateway omits fields that have their default. */
+function pageAssertion({path, kind, value}: Fact, page: string): string {
+  const at = pathIn(path);
+  const variable = variableOf(value);
+  const equal = (literal: string, got: string): string => `require.Equal(t, ${literal}, ${got})`;
+  if (variable !== undefined) return equal(goVariable(variable), `${page}.${READERS[variable.$](at)}`);
+  switch (kind) {
+    case 'count':
+      return value === 0 ? `require.Empty(t, ${page}.at(${at}))` : `require.Len(t, ${page}.at(${at}), ${value})`;
+    case 'presence':
+      return `require.${value === true ? 'NotNil' : 'Nil'}(t, ${page}.at(${at}))`;
+    case 'bool':
+      return equal(`${value}`, `${page}.at(${at}) == true`);
+    case 'number':
+      return equal(goText(`${value}`), `${page}.number(${at}).String()`);
+    case 'bytes':
+      return equal(goBytes(`${value}`), `string(${page}.bytes(${at}))`);
+    default:
+      return equal(goText(`${value}`), `${page}.text(${at})`);
+  }
+}
 
 function metadataOf({token, requiresLeader}: Request): string[] {
   const ofToken = token === undefined ? [] : ['"token"', typeof token === 'string' ? goText(token) : token.name];

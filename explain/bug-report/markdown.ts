@@ -1,12 +1,15 @@
-// explain/bug-report/markdown.ts: the text of a bug report, in the order of etcd's form for issues. All that comes from
-// the run stands in code spans and blocks, so none of it can become markup.
+// explain/bug-report/markdown.ts: the text of a bug report, in the order of etcd's form for issues. What is long is folded,
+// so that it fits on a screen. All that comes from the run stands in code spans and blocks, so none of it can become markup.
 
 import type {GoFrame} from '../../base/go-process.ts';
 import type {Experiments} from '../../cluster/probes/experiments/experiment-schema.ts';
 import type {Plain} from '../../cluster/protocol/generator/codec.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {isIndependent} from '../../history/findings/independent.ts';
+import {severityOf} from '../../history/findings/severity.ts';
 import {INTERMEDIARIES} from '../../history/through.ts';
+import {type Confirmation, confirmationText} from '../../reports/confirmation.ts';
+import {listed} from '../../reports/format.ts';
 import {guaranteeOf, isOnlyExpected, promiseOf} from '../../reports/guarantees.ts';
 import type {Story} from '../../reports/story/story.ts';
 import {eventLines, lastLinesTitle, rateText} from '../../reports/story/story-text.ts';
@@ -16,20 +19,24 @@ import {type Fact, pathText} from './facts.ts';
 import type {FailingScript} from './failing-script.ts';
 import {listedMoves} from './listed-moves.ts';
 import type {Result} from './play-script.ts';
+import {SCRIPT_FILE, type ShellScript} from './shell-script.ts';
 import {factLike} from './wrong-result.ts';
 
 export interface ReportParts {
   readonly finding: Finding;
   readonly story: Story | undefined;
-  /** Lines of plain text: the versions, and the flags of the members. */
-  readonly environment: readonly string[];
+  /** Both are lines of plain text. */
+  readonly versions: readonly string[];
+  readonly configuration: readonly string[];
   /** The command that replays the minimal reproduction, and the name of its record. */
   readonly replay: string;
   readonly recordName: string;
   readonly reproduction:
     | {
         readonly script: FailingScript;
-        readonly shell: string | undefined;
+        /** Undefined: `obstacle` says why. */
+        readonly shell: ShellScript | undefined;
+        readonly obstacle: string | undefined;
         readonly testFile: string;
         readonly testCommand: string;
       }
@@ -41,6 +48,8 @@ export interface ReportParts {
 
 const VALUE_LENGTH_MAX = 200;
 const TITLE_LENGTH_MAX = 100;
+/** A longer block is folded. */
+const LINES_SHOWN_MAX = 16;
 
 const fenceFor = (text: string, least: number): string =>
   '`'.repeat(Math.max(least, ...[...text.matchAll(/`+/g)].map(([run]) => run.length + 1)));
@@ -50,6 +59,13 @@ function block(lines: readonly string[], language = 'text'): string {
   const fence = fenceFor(text, 3);
   return `${fence}${language}\n${text}\n${fence}`;
 }
+
+/** `summary`: words of our own. */
+const folded = (summary: string, lines: readonly string[], language?: string): string =>
+  `<details><summary>${summary}</summary>\n\n${block(lines, language)}\n\n</details>`;
+
+const foldedIfLong = (summary: string, lines: readonly string[], language?: string): string =>
+  lines.length > LINES_SHOWN_MAX ? folded(summary, lines, language) : block(lines, language);
 
 function valueText(value: Plain): string {
   const variable = variableOf(value);
@@ -73,15 +89,23 @@ function factLines(fact: Fact): string[] {
 /** `asserted`: the facts that matter. */
 function resultLines(result: Result, asserted: readonly Fact[]): string[] {
   if (result.kind === 'skipped') return ['the request could not be sent'];
-  if (result.kind !== 'ok') return [result.kind === 'exited' ? result.error : `error: ${result.error}`];
+  if (result.kind !== 'ok') {
+    const {kind, error, httpStatus} = result;
+    return [kind === 'exited' ? error : `${httpStatus === undefined ? 'error:' : `HTTP ${httpStatus}`} ${error}`];
+  }
   const lines = asserted.flatMap((fact) => factLike(result, fact) ?? []).flatMap(factLines);
   return lines.length === 0 ? ['no error'] : lines;
 }
 
+const span = (text: string): string => [fenceFor(text, 1), text, fenceFor(text, 1)].join(text.includes('`') ? ' ' : '');
+
 function subjectOf(action: Action | undefined): string {
-  if (action?.do === 'call')
-    return `The last request, ${action.rpc} to ${action.member === PROXY ? 'the proxy' : action.member},`;
-  return action?.do === 'events' ? 'The watch' : 'The last step';
+  if (action?.do !== 'call' && action?.do !== 'http') return action?.do === 'events' ? 'The watch' : 'The last step';
+  const to = action.member === PROXY ? 'the proxy' : action.member;
+  if (action.do === 'call') return `The last request, ${action.rpc} to ${to},`;
+  const headers = Object.keys(action.headers).map(span);
+  const withHeaders = headers.length === 0 ? '' : ` with the header${headers.length > 1 ? 's' : ''} ${listed(headers)}`;
+  return `The last request, ${span(`${action.method} ${action.path}`)} to ${to}${withHeaders},`;
 }
 
 /** etcd's maintainers do not know our model, so the title of a difference from it names what differs. */
@@ -96,26 +120,32 @@ export function titleOf(finding: Finding): string {
 /** The message follows the first colon that does not end the name of a client or proxy. */
 const MESSAGE = new RegExp(`(?<!^(?:${INTERMEDIARIES.join('|')})): (.*)`);
 
-const headingOf = (title: string): string =>
-  title.replace(
-    MESSAGE,
-    (_, said: string) => `: ${[fenceFor(said, 1), said, fenceFor(said, 1)].join(said.includes('`') ? ' ' : '')}`,
-  );
+const headingOf = (title: string): string => title.replace(MESSAGE, (_, said: string) => `: ${span(said)}`);
 
-/** The events, the whole stack of a panic, and the end of the log. */
-function evidenceOf({stack, ...finding}: Finding, story: Story | undefined): string[] {
+/** Whom etcd's security policy and its THREAT_MODEL.md want to be told. */
+export function securityText(finding: Finding): string {
+  return severityOf(finding) === 'security'
+    ? "This belongs to etcd's security contact, and into no public issue: it may need no accepted certificate, or exceed the caller's permissions."
+    : "This need not go to etcd's security contact: no caller was seen to get past TLS or past its permissions.";
+}
+
+/** The whole stack of a panic, and the end of the log. */
+function logOutputOf({stack, ...finding}: Finding, story: Story | undefined): string[] {
+  const {lastLines} = story ?? {};
   // The stack of the model is ours, and says nothing about etcd.
-  const panic =
-    stack !== undefined && !isIndependent(finding) && story?.lastLines !== undefined ? stack.split('\n') : [];
+  const frames = isIndependent(finding) || lastLines !== undefined ? (stack?.split('\n') ?? []) : [];
   return [
-    ...(story === undefined ? [] : ['These events led to it:', block(eventLines(story))]),
-    ...(panic.length === 0 ? [] : ['The stack:', block(panic.map((line) => line.replace('\t', '    ')))]),
-    ...(story?.lastLines === undefined
+    ...(frames.length === 0
       ? []
       : [
-          `${lastLinesTitle(finding.program ?? 'that member')}:`,
-          block([`${story.lastLines.member}:`, ...story.lastLines.lines]),
+          folded(
+            'The stack',
+            frames.map((line) => line.replace('\t', '    ')),
+          ),
         ]),
+    ...(lastLines === undefined
+      ? []
+      : [folded(lastLinesTitle(finding.program ?? 'that member'), [`${lastLines.member}:`, ...lastLines.lines])]),
   ];
 }
 
@@ -130,61 +160,90 @@ function experimentSteps(experiments: Experiments, stack: readonly GoFrame[]): s
   ];
 }
 
-export function markdownReport({finding, story, environment, replay, recordName, reproduction}: ReportParts): string {
-  const {rule, source} = guaranteeOf(finding);
-  const isPromised = !isOnlyExpected(finding.check) && finding.check !== 'expectation';
-  const guarantee = isPromised ? [`${promiseOf(finding.check)}: ${rule} (${source}).`] : [];
-  const report = isIndependent(finding) && finding.stack !== undefined ? ['', ...finding.stack.split('\n')] : [];
-  const found = [
-    'etcdsim has found it in this form:',
-    block([finding.message, ...report]),
-    ...evidenceOf(finding, story),
-  ];
-  const replayed = [`The attached \`${recordName}\` repeats the run exactly, with etcdsim:`, block([replay], 'sh')];
-  const sections = (happened: readonly string[], expected: readonly string[], steps: readonly string[]): string =>
-    `${[
-      `# ${headingOf(titleOf(finding))}`,
-      ...['## What happened', ...happened, ...found],
-      ...['## What was expected', ...expected],
-      ...['## How to reproduce it', ...steps, ...replayed],
-      ...['## Version and configuration', block(environment)],
-    ].join('\n\n')}\n`;
-  const promise = isPromised ? guarantee : [`Expected, although etcd does not promise it: ${rule}.`];
-  if ('obstacle' in reproduction) {
-    const {actions, rate} = story ?? {};
-    const often = rate === undefined ? '' : `, which ${rateText(rate)}`;
-    return sections([], promise, [
-      reproduction.obstacle,
-      ...(actions === undefined ? [] : [`These are the steps of the simulated run${often}:`, block(actions)]),
-    ]);
-  }
+/** The paragraphs that depend on the kind of reproduction. */
+interface Answers {
+  readonly happened: readonly string[];
+  readonly expected: readonly string[];
+  readonly steps: readonly string[];
+}
+
+function answersOf({finding, story, reproduction}: ReportParts, confirmation: Confirmation): Answers {
+  const found = block([finding.message]);
+  if ('script' in reproduction) return answersOfScript(reproduction, confirmation);
   if ('experiments' in reproduction) {
     const {experiments, stack} = reproduction;
     const comments = experiments.list.flatMap(({unexpected}) => unexpected?.what ?? []);
     // The message of such a finding is the comment.
-    const happened = ['baseline-outcomes', 'sequential-outcomes'].includes(finding.check)
-      ? []
-      : comments.map((what) => block([what]));
-    return sections(happened, promise, experimentSteps(experiments, stack));
+    const isSaid = ['baseline-outcomes', 'sequential-outcomes'].includes(finding.check);
+    const happened = [...(isSaid ? [] : comments.map((what) => block([what]))), found];
+    return {happened, expected: [], steps: experimentSteps(experiments, stack)};
   }
-  const {script, shell, testFile, testCommand} = reproduction;
-  const {actions, expected, got, failedCount, runCount, needsFixes} = script;
+  const {actions, rate} = story ?? {};
+  const often = rate === undefined ? '' : `, which ${rateText(rate)}`;
+  const listedSteps =
+    actions === undefined
+      ? []
+      : [`These are the steps of the simulated run${often}:`, foldedIfLong('The steps', actions)];
+  return {happened: [found], expected: [], steps: [reproduction.obstacle, ...listedSteps]};
+}
+
+function answersOfScript(
+  {script, shell, obstacle, testFile, testCommand}: Extract<ReportParts['reproduction'], {script: unknown}>,
+  confirmation: Confirmation,
+): Answers {
+  const {actions, expected, got, rate, needsFixes, sign} = script;
   const asserted = expected.kind === 'ok' ? expected.facts : [];
   const subject = subjectOf(actions.at(-1));
   const model = `etcdsim's model of this release${needsFixes ? ', with its known bugs fixed' : ''}`;
-  const rate = failedCount === runCount ? '' : ' They depend on timing, so repeat them.';
-  return sections(
-    [`${subject} gives:`, block(resultLines(got, asserted))],
-    [`${subject} should give what it does on ${model}:`, block(resultLines(expected, asserted)), ...guarantee],
-    [
-      ...(shell === undefined
-        ? ['There is no script for bash, because `etcdctl` and `curl` cannot show this difference.']
-        : [
-            'Run this with bash, with `etcd` and `etcdctl` on the `PATH`. It exits with 1 if the failure shows, with 0 if it does not, and with 2 if it cannot run.',
-            block([shell], 'bash'),
-          ]),
-      `In the simulation, the steps fail in ${failedCount} of ${runCount} runs.${rate} The attached \`${testFile}\` has them as a test. Put it into \`tests/e2e\` of etcd 3.6 or newer, and run there:`,
-      block([testCommand], 'sh'),
-    ],
-  );
+  const simulated =
+    rate === undefined
+      ? 'This is a race. The simulation has forced it; these steps leave it to chance, and repeat it.'
+      : `In the simulation, these steps fail in ${rate.failedCount} of ${rate.runCount} runs.`;
+  const ofShell =
+    shell === undefined
+      ? [obstacle ?? '']
+      : [
+          `Run \`bash ${SCRIPT_FILE}\` with ${listed(shell.programs.map(span))} on the \`PATH\`. It exits with 1 if the failure shows, with 0 if not, and with 2 if it could not try. ${simulated}`,
+          foldedIfLong('Its steps', shell.steps, 'bash'),
+          block([`${confirmationText(confirmation)}.`]),
+        ];
+  const steps = [
+    ...ofShell,
+    `\`${testFile}\` has the steps as a test. Put it into \`tests/e2e\` of etcd 3.6 or newer, and run \`${testCommand}\` there.`,
+  ];
+  if (got.kind === 'exited') {
+    const happened = [block([got.error, ...(sign === undefined ? [] : [`in ${sign}`])])];
+    return {happened, expected: ['The process should keep running.'], steps};
+  }
+  return {
+    happened: [`${subject} gives:`, block(resultLines(got, asserted))],
+    expected: [`It should give what it does on ${model}:`, block(resultLines(expected, asserted))],
+    steps,
+  };
+}
+
+/** `known`: a sentence for each known bug that it may be. */
+export function markdownReport(parts: ReportParts, confirmation: Confirmation, known: readonly string[] = []): string {
+  const {finding, story, versions, configuration, replay, recordName} = parts;
+  const {rule, source} = guaranteeOf(finding);
+  const isPromised = !isOnlyExpected(finding.check) && finding.check !== 'expectation';
+  const promise = isPromised
+    ? `${promiseOf(finding.check)}: ${rule} (${source}).`
+    : `Expected, although etcd does not promise it: ${rule}.`;
+  const {happened, expected, steps} = answersOf(parts, confirmation);
+  const events = [finding.message, ...(story === undefined ? [] : ['', ...eventLines(story)])];
+  const log = logOutputOf(finding, story);
+  return `${[
+    `# ${headingOf(titleOf(finding))}`,
+    securityText(finding),
+    ...['### What happened?', ...happened],
+    ...['### What did you expect to happen?', ...expected, promise],
+    ...['### How can we reproduce it?', ...steps],
+    '### Anything else we need to know?',
+    ...known,
+    `etcdsim has found this in a simulation, which ${span(replay)} repeats exactly from the attached ${span(recordName)}.`,
+    folded('The events of that run', events),
+    ...['### Etcd version and configuration', block([...versions, ...configuration])],
+    ...(log.length === 0 ? [] : ['### Relevant log output', ...log]),
+  ].join('\n\n')}\n`;
 }

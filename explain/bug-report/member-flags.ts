@@ -50,5 +50,16 @@ export function machinesOf(actions: readonly Action[]): string[] {
   const started = starts.flatMap(({member, spec}) => [member, ...initialClusterOf(spec).map(({name}) => name)]);
   const asked = actions.flatMap((action) => ('member' in action && action.member !== PROXY ? [action.member] : []));
   const named = actions.flatMap(variablesUsedBy).flatMap(({$, name}) => ($ === 'url' ? [name.replace(MOVED, '')] : []));
-  return [...new Set([...started, ...asked, ...named])].sort();
+  const cut = actions.flatMap((action) => (action.do === 'cut' ? action.links.flat() : []));
+  return [...new Set([...started, ...cut, ...asked, ...named])].sort();
+}
+
+/** The program that a member runs: `etcd` for the newest release of the script, and `etcd-3.5.16` for another. */
+export function programsOf(actions: readonly Action[]): ReadonlyMap<string, string> {
+  const starts = actions.flatMap((action) => (action.do === 'start' ? action.starts : []));
+  const releases = [...new Set(starts.map(({spec}) => spec.release))];
+  const newestFirst = releases.toSorted((a, b) => b.localeCompare(a, 'en', {numeric: true}));
+  return new Map(
+    newestFirst.map((release, at) => [release, at === 0 ? 'etcd' : `etcd-${release.replaceAll(/[^\w.-]/g, '-')}`]),
+  );
 }

@@ -9,17 +9,21 @@ import type {SimulatedOptions} from '../../cluster/engines/model/simulated-optio
 import {SimulatedCluster} from '../../cluster/engines/simulated/simulated-cluster.ts';
 import type {StartSpec} from '../../cluster/port.ts';
 import {clientAddress} from '../../cluster/protocol/etcdctl/commands.ts';
-import {type Fields, textOf} from '../../cluster/protocol/generator/bindings.ts';
+import {type Fields, fieldsOf, textOf} from '../../cluster/protocol/generator/bindings.ts';
 import {type Plain, sharedCodec} from '../../cluster/protocol/generator/codec.ts';
+import type {HttpHead} from '../../server-core/api/payloads.ts';
 import type {ClientStream} from '../../server-core/client/client-stream.ts';
 import {Endpoint} from '../../server-core/client/endpoint.ts';
 import {type Method, RPCS} from '../../server-core/etcdserverpb/rpc.ts';
 import type {RpcError} from '../../server-core/rpctypes/error.ts';
+import type {NetworkHandle} from '../../sim/network.ts';
 import {costOfRun, spend} from '../repeat/budget.ts';
+import {gatewayResponse, jsonIn} from '../script/gateway-paths.ts';
 import {plainResponse, requestTypeOf, valueAt, withEachValue} from '../script/messages.ts';
 import {
   type Action,
   type ActionOf,
+  type Binding,
   CALL_US,
   EVENTS_US,
   idOf,
@@ -28,25 +32,29 @@ import {
   PROXY,
   peerUrlNamed,
   type Request,
+  type Template,
   type Variable,
   variableOf,
   variablesUsedBy,
 } from '../script/script.ts';
-import {eventsFact, type Fact, factsOf} from './facts.ts';
+import {eventsFact, type Fact, factsOf, joinedRange} from './facts.ts';
 
 export type Result =
   | {readonly kind: 'ok'; readonly facts: readonly Fact[]}
   /** `rejected`: etcd has decided so. `unavailable`: it may have succeeded at another moment. `exited`: the member has. */
-  | {readonly kind: 'rejected' | 'unavailable' | 'exited'; readonly error: string}
+  | {readonly kind: 'rejected' | 'unavailable' | 'exited'; readonly error: string; readonly httpStatus?: number}
   /** It needs a variable that has no value, or a stream that is not open. */
   | {readonly kind: 'skipped'};
 
 /** What executes the script. */
 export interface Stage extends Pick<SimulatedOptions, 'engine' | 'defects' | 'fixes'> {
   readonly specOf?: ((spec: StartSpec) => StartSpec) | undefined;
+  /** Its results are the right ones. */
+  readonly isReference?: boolean;
 }
 
-type Answer = {readonly kind: 'answered'; readonly response: Fields} | Exclude<Result, {kind: 'ok'}>;
+type Failure = Exclude<Result, {kind: 'ok'}>;
+type Answer = {readonly kind: 'answered'; readonly response: Fields} | Failure;
 
 interface WatchStream {
   readonly stream: ClientStream;
@@ -60,18 +68,26 @@ const GAPS_US = [10_000, 0, 60_000, 250_000];
 const ALL_GAPS_US_MAX = 3_000_000;
 const LOOK_US = 10_000;
 const REPEAT_US = 500_000;
+/** With these, the gateway says that a request may succeed at another moment. */
+const HTTP_UNAVAILABLE = [408, 499, 503, 504];
+/** The Go test reads only these from JSON, and no enum. */
+const FACTS_OF_JSON: readonly Fact['kind'][] = ['bytes', 'string', 'number', 'bool', 'count', 'presence'];
 const WATCH: Method = '/etcdserverpb.Watch/Watch';
 
-const failureOf = ({code, message}: RpcError): Answer => ({
+const failureOf = ({code, message}: RpcError): Failure => ({
   kind: ['Unavailable', 'DeadlineExceeded', 'Canceled'].includes(code) ? 'unavailable' : 'rejected',
   error: message,
 });
 
 /** One result for each action. */
-export function playScript(actions: readonly Action[], {specOf, ...stage}: Stage, seed: number): Result[] {
+export function playScript(
+  actions: readonly Action[],
+  {specOf, isReference = false, ...stage}: Stage,
+  seed: number,
+): Result[] {
   // Ids of leases and members come from the clock. No test may count on them, so they must differ between seeds.
   const port = new SimulatedCluster({...stage, seed, wallOffsetUs: seed * 1_000 * SECOND_US, isObserved: false});
-  const player = new Player(port, specOf);
+  const player = new Player(port, isReference, specOf);
   try {
     const gapUs = Math.min(GAPS_US[(seed - 1) % GAPS_US.length] ?? 0, Math.floor(ALL_GAPS_US_MAX / actions.length));
     return actions.map((action) => {
@@ -86,17 +102,21 @@ export function playScript(actions: readonly Action[], {specOf, ...stage}: Stage
 
 class Player {
   private readonly port: SimulatedCluster;
+  private readonly isReference: boolean;
   private readonly specOf: (spec: StartSpec) => StartSpec;
   private readonly host: ReturnType<SimulatedCluster['host']>;
   /** A correct proxy answers as a member does, so on the model the first member stands for it. */
   private proxyAddress = '';
   private release = '';
+  private partition: NetworkHandle | undefined;
+  private readonly started = new Set<string>();
   private readonly endpoints = new Map<string, Endpoint>();
   private readonly streams = new Map<number, WatchStream>();
   private readonly values = new Map<string, {readonly variable: Variable; readonly value: string}>();
 
-  constructor(port: SimulatedCluster, specOf: Stage['specOf'] = (spec) => spec) {
+  constructor(port: SimulatedCluster, isReference: boolean, specOf: Stage['specOf'] = (spec) => spec) {
     this.port = port;
+    this.isReference = isReference;
     this.specOf = specOf;
     this.host = port.host('test');
   }
@@ -113,6 +133,15 @@ class Player {
         if (this.isRunning(action.member)) port.signal(action.member, action.signal);
         port.runUntil(() => !this.isRunning(action.member), PATIENCE_US);
         return DONE;
+      case 'signal':
+        if (this.isRunning(action.member)) port.signal(action.member, action.signal);
+        return DONE;
+      case 'cut':
+        return this.cut(action);
+      case 'load':
+      case 'rounds':
+      case 'no-crash':
+        throw new Error('a race is tried only in real time');
       case 'sleep':
         port.passTime(action.us);
         return DONE;
@@ -125,6 +154,16 @@ class Player {
 
   private isRunning(member: string): boolean {
     return ['starting', 'serving'].includes(this.port.stateOf(member).kind);
+  }
+
+  /** As the relay of a script does, it closes the connections, so nothing arrives after the partition. */
+  private cut({links}: ActionOf<'cut'>): Result {
+    const {port} = this;
+    const known = links.filter((link) => link.every((member) => this.started.has(member)));
+    this.partition?.lift();
+    for (const [a, b] of known) port.network.resetAll(a, b);
+    this.partition = port.network.cut(known.flatMap(([a, b]) => [[a, b] as const, [b, a] as const]));
+    return DONE;
   }
 
   private startProxy({through, members}: ActionOf<'start-proxy'>): Result {
@@ -150,6 +189,7 @@ class Player {
     const {port} = this;
     this.release ||= starts[0]?.spec.release ?? '';
     for (const {member, spec} of starts) if (!this.isRunning(member)) port.start(member, this.specOf(spec));
+    for (const {member} of starts) this.started.add(member);
     port.runUntil(() => starts.every(({member}) => port.stateOf(member).kind !== 'starting'), PATIENCE_US);
     return starts.flatMap(({member}) => this.exitOf(member) ?? [])[0] ?? DONE;
   }
@@ -163,7 +203,10 @@ class Player {
     return result ?? NO_ANSWER;
   }
 
-  private *ofClient(env: Env, action: ActionOf<'identify' | 'lead' | 'await' | 'call' | 'watch' | 'events' | 'close'>) {
+  private *ofClient(
+    env: Env,
+    action: ActionOf<'identify' | 'lead' | 'await' | 'call' | 'http' | 'watch' | 'events' | 'close'>,
+  ) {
     switch (action.do) {
       case 'identify':
         return yield* this.identify(env, action);
@@ -176,6 +219,8 @@ class Player {
       }
       case 'call':
         return yield* this.call(env, action);
+      case 'http':
+        return yield* this.http(env, action);
       case 'watch':
         return yield* this.watch(env, action);
       default:
@@ -200,12 +245,54 @@ class Player {
   private *call(env: Env, action: ActionOf<'call'>): Fiber<Result> {
     const {rpc, binds} = action;
     const answer = yield* this.repeat(env, action, ({kind}) => !isRepeated(action) || kind === 'answered');
-    if (answer.kind !== 'answered') return answer;
+    return answer.kind === 'answered' ? {kind: 'ok', facts: this.take(rpc, answer.response, binds)} : answer;
+  }
+
+  /** Binds the variable, and returns the facts. */
+  private take(rpc: string, response: Fields, binds: Binding | undefined): Fact[] {
     if (binds !== undefined)
-      this.values.set(binds.variable.name, {...binds, value: textOf(valueAt(answer.response, binds.path))});
+      this.values.set(binds.variable.name, {...binds, value: textOf(valueAt(response, binds.path))});
     const named = (value: Plain): Plain =>
       [...this.values.values()].find((one) => one.value === value)?.variable ?? value;
-    return {kind: 'ok', facts: factsOf(rpc, answer.response, named)};
+    return factsOf(rpc, response, named);
+  }
+
+  private *http(env: Env, action: ActionOf<'http'>): Fiber<Result> {
+    const {member, method, path: target, gatewayRpc, binds} = action;
+    const headers = Object.fromEntries(Object.entries(action.headers).map(([name, text]) => [name, this.filled(text)]));
+    // A connection has either HTTP/1 or gRPC, and curl makes a new one for each request.
+    const endpoint = yield* this.dial(env, member);
+    const stream =
+      endpoint.state === 'ready' && endpoint.openHttp({method, target, headers, body: this.filled(action.body)});
+    const parts = stream ? yield* wholeStream(env, stream) : NO_ANSWER;
+    endpoint.close();
+    if (!Array.isArray(parts)) return parts;
+    const [{status: httpStatus = 0} = {}] = parts as HttpHead[];
+    const body = (parts as HttpHead[]).map((part) => part.body).join('');
+    if (httpStatus === 200) {
+      const facts = gatewayRpc === undefined ? [] : this.take(gatewayRpc, gatewayResponse(gatewayRpc, body), binds);
+      return {
+        kind: 'ok',
+        facts: facts.filter(({kind, path}) => FACTS_OF_JSON.includes(kind) && path.at(-1) !== 'permType'),
+      };
+    }
+    const json = gatewayRpc === undefined ? undefined : jsonIn(body);
+    const error = textOf((fieldsOf(json?.['error']) ?? json)?.['message']);
+    const isUnavailable = gatewayRpc !== undefined && HTTP_UNAVAILABLE.includes(httpStatus);
+    return {kind: isUnavailable ? 'unavailable' : 'rejected', error, httpStatus};
+  }
+
+  private filled(template: Template): string {
+    const texts = template.map((part) => {
+      if (typeof part === 'string') return part;
+      const value = this.valueOf(part);
+      return part.$ === 'key' ? Buffer.from(value, 'latin1').toString('base64') : value;
+    });
+    return texts.join('');
+  }
+
+  private valueOf({$, name}: Variable): string {
+    return $ === 'url' ? peerUrlNamed(name) : (this.values.get(name)?.value ?? '');
   }
 
   private *watch(env: Env, action: ActionOf<'watch'>): Fiber<Result> {
@@ -249,6 +336,15 @@ class Player {
     if (RPCS[method].kind !== 'unary') {
       const stream = endpoint?.openStream(method, metadata);
       if (stream?.send(request) !== true) return NO_ANSWER;
+      if (given.rpc !== 'Lease/LeaseKeepAlive') {
+        const parts = yield* wholeStream(env, stream);
+        if (!Array.isArray(parts)) return parts;
+        // The model streams as etcd does, but what is promised is the response of a Range.
+        if (given.rpc === 'KV/RangeStream' && this.isReference)
+          return yield* this.ask(env, {...given, rpc: 'KV/Range'});
+        const ranges = given.rpc === 'KV/RangeStream' ? parts.map((part) => plainResponse(method, part)) : [];
+        return {kind: 'answered', response: joinedRange(ranges)};
+      }
       const next = yield* select(env, {event: stream.receive, late});
       stream.cancel();
       if (next.kind === 'late' || next.value.kind === 'broken') return NO_ANSWER;
@@ -270,20 +366,24 @@ class Player {
     const known = this.endpoints.get(member);
     if (known?.state === 'ready') return known;
     known?.close();
+    const endpoint = yield* this.dial(env, member);
+    this.endpoints.set(member, endpoint);
+    return endpoint.state === 'ready' ? endpoint : undefined;
+  }
+
+  private *dial(env: Env, member: string): Fiber<Endpoint> {
     const changed = new Signal();
     const endpoint = new Endpoint(env, member === PROXY ? this.proxyAddress : clientAddress(member), changed);
-    this.endpoints.set(member, endpoint);
     env.spawn('connection', endpoint.run());
     const dialled = condition(changed, () => endpoint.state !== 'connecting');
     yield* select(env, {dialled, late: after(env.clock, CALL_US)});
-    return endpoint.state === 'ready' ? endpoint : undefined;
+    return endpoint;
   }
 
   private prepare({rpc: name, request, token, requiresLeader = false}: Request) {
     const resolved = (value: Plain): Plain => {
       const variable = variableOf(value);
-      if (variable === undefined) return value;
-      return variable.$ === 'url' ? peerUrlNamed(variable.name) : (this.values.get(variable.name)?.value ?? '');
+      return variable === undefined ? value : this.valueOf(variable);
     };
     const codec = sharedCodec();
     const rpc = codec.rpc(name);
@@ -291,6 +391,19 @@ class Player {
     const bytes = codec.encode(rpc, withEachValue(requestTypeOf(name), request, resolved));
     const metadata = {requiresLeader, ...(token !== undefined && {token: textOf(resolved(token))})};
     return {method, request: RPCS[method].request.decode(bytes), metadata};
+  }
+}
+
+/** All messages of a stream that ends by itself. */
+function* wholeStream(env: Env, stream: ClientStream): Fiber<object[] | Failure> {
+  const late = after(env.clock, CALL_US);
+  const parts: object[] = [];
+  for (;;) {
+    const next = yield* select(env, {late, event: stream.receive});
+    if (next.kind === 'late') stream.cancel();
+    if (next.kind === 'late' || next.value.kind === 'broken') return NO_ANSWER;
+    if (next.value.kind === 'end') return next.value.failure === undefined ? parts : failureOf(next.value.failure);
+    parts.push(next.value.message);
   }
 }
 

@@ -33,7 +33,8 @@ export function withProbes(actions: readonly Action[]): Action[] {
   ];
   let stream = Math.max(0, ...actions.map((action) => (action.do === 'watch' ? action.stream : 0)));
   const states = (): Action[] => members.flatMap((member) => stateOf(member, calls, ++stream));
-  const probes = [...states(), ...restart, ...states()];
+  const healing: Action[] = actions.some((action) => action.do === 'cut') ? [{do: 'cut', links: []}] : [];
+  const probes = [...healing, ...states(), ...restart, ...states()];
   // The state of the members says nothing about a proxy.
   const hasProxy = actions.some((action) => action.do === 'start-proxy');
   const ofProxy = [{do: 'is-running', member: PROXY} as const];

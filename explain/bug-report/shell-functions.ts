@@ -3,6 +3,7 @@
 
 import {SECOND_US} from '../../base/time-units.ts';
 import {PATIENCE_US} from '../script/script.ts';
+import {CRASH_BEGINS} from './crash-sign.ts';
 import {EVENTS_FUNCTION, HOLDS_FUNCTION} from './shell-checks.ts';
 
 const PAUSE_SECONDS = 0.1;
@@ -12,11 +13,14 @@ const TRIES_FOR_EVENTS = 40;
 /** The exit code of an attempt that has shown the failure. bash itself exits with 1 for some mistakes. */
 const SHOWS = 10;
 
+/** Where a member listens for peers if a relay has its own port, as an offset. */
+const BEHIND_RELAY = 100;
+
 const START = `start() { # member, state, initial cluster, flags
   runs "$1" && return
-  etcd --name "$1" --data-dir "$1.etcd" --initial-cluster-state "$2" --initial-cluster "$3" \\
+  "\${program:-etcd}" --name "$1" --data-dir "$1.etcd" --initial-cluster-state "$2" --initial-cluster "$3" \\
     --listen-client-urls "$(client "$1")" --advertise-client-urls "$(client "$1")" \\
-    --listen-peer-urls "$(peer "$1")" --initial-advertise-peer-urls "$(peer "$1")" "\${@:4}" >>"$1.log" 2>&1 &
+    --listen-peer-urls "$(port=$((port + behind_relay)) peer "$1")" --initial-advertise-peer-urls "$(peer "$1")" "\${@:4}" >>"$1.log" 2>&1 &
   echo $! >"$1.pid"
 }`;
 
@@ -37,8 +41,63 @@ const WATCH_RESPONSES = `watch_responses() {
 }`;
 
 const AWAIT_EVENTS = `await_events() { # stream, how many
-  for _ in $(seq ${TRIES_FOR_EVENTS}); do [ "$(events "$1.out" | wc -l)" -ge "$2" ] && break; sleep ${PAUSE_SECONDS}; done
+  local seen=
+  for _ in $(seq ${TRIES_FOR_EVENTS}); do
+    [ "$seen" != "$(wc -c <"$1.out")" ] && seen=$(wc -c <"$1.out") && [ "$(events "$1.out" | wc -l)" -ge "$2" ] && break
+    sleep ${PAUSE_SECONDS}
+  done
   events "$1.out"
+}`;
+
+const HTTP = `http() { # member, method, path, body, options of curl. Sets $status, and writes the file \`response\`.
+  status=$(printf %s "$4" | curl -sS --max-time 5 --path-as-is -g -X "$2" "$(client "$1")$3" \${4:+--data-binary @-} "\${@:5}" -o response -w '%{http_code}')
+  echo "$2 $3: $status $(head -c 300 response)"
+  [ "$status" = 200 ]
+}`;
+
+const LOAD = `load() { # Sends a request of the gateway over and over, on several connections.
+  while :; do post "$1" "$2?[1-500]" "\${@:3}" --parallel --parallel-max 4 || sleep 0.02; done >/dev/null 2>&1 &
+}`;
+
+const CRASHED = `crashed() { # Has a log a crash with this function in its stack?
+  local crash=$(awk 'FNR == 1 {left = 0} /${CRASH_BEGINS}/ {left = 40} left-- > 0' ./*.log)
+  grep -qF -- "$1" <<<"$crash" && echo "$crash"
+}`;
+
+/** A shell without root has no firewall, and the members of etcd all dial from the same address. */
+const RELAY = `relay() { # Passes on the connections between these members, unless the file \`cut\` has the ports of both ends.
+  behind_relay=${BEHIND_RELAY}
+  : >cut
+  python3 - $(for name; do peer "$name" | cut -d: -f3; done) >relay.log 2>&1 <<'END' &
+import re, select, socket, sys, threading
+def carry(near, port):
+    sender = None
+    try:
+        with near, socket.create_connection(('127.0.0.1', port + ${BEHIND_RELAY})) as far:
+            while True:
+                for side in select.select([near, far], [], [])[0]:
+                    data = side.recv(65536)
+                    sender = sender or re.search(rb'(?i)x-peerurls: \\S*:(\\d+)', data)
+                    with open('cut') as cut:
+                        if not data or sender and {port, int(sender[1])} in [set(map(int, line.split())) for line in cut]:
+                            return
+                    (far if side is near else near).sendall(data)
+    except OSError:
+        pass
+def serve(server, port):
+    while True:
+        threading.Thread(target=carry, args=(server.accept()[0], port)).start()
+for server, port in [(socket.create_server(('127.0.0.1', int(port))), int(port)) for port in sys.argv[1:]]:
+    threading.Thread(target=serve, args=(server, port)).start()
+print('ready to proxy client requests', flush=True)
+END
+  echo $! >relay.pid
+  ready relay
+}`;
+
+const CUT_LINKS = `cut_links() { # Pairs of members, such as m1-m2. All other links work again.
+  for link; do echo $(peer "\${link%-*}" | cut -d: -f3) $(peer "\${link#*-}" | cut -d: -f3); done >cut.new
+  mv cut.new cut
 }`;
 
 const RETRY = `retry() { # A try that waits by itself counts as several.
@@ -60,7 +119,13 @@ const POST = `post() { # member, path, body. For requests that etcdctl cannot se
 /** Each is written if the script calls it. A function uses only those after it. */
 const FUNCTIONS: readonly (readonly [name: string, code: string])[] = [
   ['start', START],
+  ['relay', RELAY],
+  ['cut_links', CUT_LINKS],
   ['ready', READY],
+  ['signal', 'signal() { kill -"$2" "$(cat "$1.pid")"; }'],
+  ['crashed', CRASHED],
+  ['load', LOAD],
+  ['http', HTTP],
   ['stop', 'stop() { kill -"$2" "$(cat "$1.pid")"; wait "$(cat "$1.pid")"; } 2>/dev/null'],
   ['survives', 'survives() { sleep 1; retry serves_or_exited "$1"; alive "$1"; }'],
   [
@@ -100,7 +165,7 @@ export function functionsFor(code: string): string[] {
 }
 
 /** Calls `steps` on a new cluster, until the failure shows. The ports are below those that Linux gives to clients. */
-export const attemptsOf = (count: number): string => `attempts=\${ATTEMPTS:-${count}} passed=0
+export const attemptsOf = (count: number): string => `attempts=\${ATTEMPTS:-${count}} passed=0 behind_relay=0
 for attempt in $(seq "$attempts"); do
   folder=$(mktemp -d) || exit 2
   port=$((20000 + RANDOM % 12000))

@@ -6,11 +6,25 @@ import {SECOND_US} from '../../base/time-units.ts';
 import {argumentsOf} from '../../cluster/engines/binary/real-flags.ts';
 import {textOf} from '../../cluster/protocol/generator/bindings.ts';
 import type {VirtualEngine} from '../../history/engine.ts';
-import {type Action, type ActionOf, EVENTS_US, idOf, isRepeated, MOVED, PROXY, type Request} from '../script/script.ts';
+import {listed} from '../../reports/format.ts';
+import {gatewayPath} from '../script/gateway-paths.ts';
+import {
+  type Action,
+  type ActionOf,
+  type Binding,
+  EVENTS_US,
+  idOf,
+  isRepeated,
+  MOVED,
+  PROXY,
+  type Request,
+  variablesIn,
+  variablesUsedBy,
+} from '../script/script.ts';
 import {type EtcdctlCommand, etcdctlCommand, interactiveLine} from './etcdctl.ts';
 import type {FailingScript} from './failing-script.ts';
-import {gatewayBody, gatewayPath} from './gateway.ts';
-import {initialClusterOf, machinesOf, memberFlags} from './member-flags.ts';
+import {gatewayBody, templateWord} from './gateway.ts';
+import {initialClusterOf, machinesOf, memberFlags, programsOf} from './member-flags.ts';
 import {printedEvents, responseCheck} from './shell-checks.ts';
 import {attemptsOf, functionsFor} from './shell-functions.ts';
 import {textWord} from './shell-words.ts';
@@ -18,18 +32,39 @@ import {textWord} from './shell-words.ts';
 /** Real time has races that no simulated run has shown, so even steps that always fail there get several attempts. */
 const ATTEMPTS = 3;
 const ATTEMPTS_FOR_RACE = 20;
+/** For these, etcdctl prints JSON with the fields of the gateway. */
+const PRINTED_ALIKE: readonly string[] = ['KV/Range', 'KV/RangeStream', 'KV/Put', 'KV/DeleteRange'];
+
+export const SCRIPT_FILE = 'reproduce.sh';
+
+export interface ShellScript {
+  /** The lines that are this failure's own, for people. */
+  readonly steps: readonly string[];
+  /** All that is needed to execute them. */
+  readonly text: string;
+  /** What it needs on the PATH. */
+  readonly programs: readonly string[];
+}
 
 /** Undefined: etcdctl and curl print the same for the wrong result as for the right one. */
-export function shellScript(script: FailingScript, engine: VirtualEngine): string | undefined {
-  const {actions, failedCount, runCount} = script;
+export function shellScript(script: FailingScript, engine: VirtualEngine): ShellScript | undefined {
+  const {actions, rate} = script;
   const writer = new ShellWriter(script, engine);
-  const steps = actions.flatMap((action, at) => [
-    ...(at === actions.length - 1 ? ['', '# This is what fails.'] : []),
-    ...writer.linesOf(action, at),
-  ]);
+  const roundsAt = actions.findIndex((action) => action.do === 'rounds');
+  const inRounds = (at: number, lines: readonly string[]): string[] =>
+    lines.map((line) => (roundsAt >= 0 && at > roundsAt && line !== '' ? `  ${line}` : line));
+  const lines = actions.flatMap((action, at) =>
+    inRounds(at, [...(at === actions.length - 1 ? ['', '# This is what fails.'] : []), ...writer.linesOf(action, at)]),
+  );
   const check = writer.check();
-  if (check === undefined || writer.needsMoreOfProxy) return undefined;
-  const body = [...steps, ...check].map((line) => (line === '' ? '' : `  ${line}`)).join('\n');
+  if (check === undefined || writer.isInexpressible) return undefined;
+  const steps = [
+    ...(actions.some((action) => action.do === 'cut') ? [`relay ${machinesOf(actions).join(' ')}`] : []),
+    ...lines,
+    ...inRounds(actions.length, check),
+    ...(roundsAt < 0 ? [] : ['done']),
+  ];
+  const body = steps.map((line) => (line === '' ? '' : `  ${line}`)).join('\n');
   const functions = functionsFor(body);
   const machines = [...machinesOf(actions), ...(actions.some((one) => one.do === 'start-proxy') ? [PROXY] : [])];
   const cases = (offset: number, hasMoved: boolean): string[] =>
@@ -39,17 +74,61 @@ export function shellScript(script: FailingScript, engine: VirtualEngine): strin
       const moved = isMoved ? [`${name}${MOVED}) echo http://localhost:${port};;`] : [];
       return [`${name}) echo http://127.0.0.1:${port};;`, ...moved];
     });
-  return [
+  const tools = ['etcdctl', 'curl', 'jq', 'python3'].filter((tool) =>
+    [body, ...functions].some((code) => code.includes(`${tool} `)),
+  );
+  const programs = [...programsOf(actions).values(), ...tools];
+  const hasRounds = actions.some((action) => action.do === 'rounds' && action.count > 1);
+  const isSteady = hasRounds || (rate !== undefined && rate.failedCount === rate.runCount);
+  const text = [
     `steps() {\n${body}\n}`,
     '',
     `client() { case $1 in ${cases(0, false).join(' ')} esac; }`,
     `peer() { case $1 in ${cases(1, true).join(' ')} esac; }`,
     ...functions,
     '',
-    `hash etcd etcdctl curl${functions.some((code) => /\bjq /.test(code)) ? ' jq' : ''} || exit 2`,
-    "export ETCDCTL_API=3 no_proxy='*'",
-    attemptsOf(failedCount === runCount ? ATTEMPTS : ATTEMPTS_FOR_RACE),
+    `hash ${programs.join(' ')} || exit 2`,
+    // Newer releases warn about the variable.
+    `export no_proxy='*'${
+      programsOf(actions)
+        .keys()
+        .some((release) => release.startsWith('3.3.'))
+        ? ' ETCDCTL_API=3'
+        : ''
+    }`,
+    attemptsOf(isSteady ? ATTEMPTS : ATTEMPTS_FOR_RACE),
   ].join('\n');
+  return {steps, text, programs};
+}
+
+/** `comment`: lines of plain text, of which the first ends a sentence. */
+export function scriptFile({text, programs}: ShellScript, [what, ...more]: readonly string[]): string {
+  const lines = [
+    `etcdsim has written this script for ${what}`,
+    ...more,
+    '',
+    `It needs ${listed(programs)} on the PATH, and listens on loopback.`,
+    'It exits with 1 if the failure shows, with 0 if it does not, and with 2 if it could not try.',
+    'ATTEMPTS is the number of new clusters on which it tries the steps.',
+  ];
+  const comments = lines.map((line) => `# ${line.replaceAll(/\p{Cc}/gu, ' ')}`.trimEnd());
+  return ['#!/usr/bin/env bash', ...comments, '', text, ''].join('\n');
+}
+
+/** `fed` gives the JSON of the gateway to a command. */
+function bindingOf({variable: {$, name}, path}: Binding, fed: (command: string) => string): string {
+  const isId = $ === 'lease' || $ === 'member';
+  return `${name}=$(${fed(`field ${path.at(-1)}`)})${isId ? ` && ${name}=$(printf %x "$${name}")` : ''}`;
+}
+
+function httpLine({member, method, path, headers, body, binds}: ActionOf<'http'>): string {
+  const options = Object.entries(headers).map(([name, text]) => {
+    const [first, ...others] = text;
+    const line = typeof first === 'string' ? [`${name}: ${first}`, ...others] : [`${name}: `, ...text];
+    return ` -H ${templateWord(line)}`;
+  });
+  const sent = `http ${member} ${textWord(method)} ${textWord(path)} ${templateWord(body)}${options.join('')}`;
+  return binds === undefined ? sent : `${sent} && ${bindingOf(binds, (field) => `${field} <response`)}`;
 }
 
 function startOfProxy({through: {program, flags = {}}, members}: ActionOf<'start-proxy'>): string[] {
@@ -65,15 +144,20 @@ function startOfProxy({through: {program, flags = {}}, members}: ActionOf<'start
   ];
 }
 
+/** JSON escapes quotes, so only what comes before the first is compared. */
+const errorWord = (error: string): string => textWord(error.replace(/".*/s, ''));
+
+const saysError = (error: string): string => `grep -qF -- ${errorWord(error)} response`;
+
 class ShellWriter {
-  /** grpc-proxy has no JSON gateway. It also joins watches, so it matters that etcdctl leaves when its own has ended. */
-  needsMoreOfProxy = false;
+  /** The JSON gateway lacks RangeStream, and grpc-proxy has none. It also joins watches, so it matters that etcdctl leaves when its own has ended. */
+  isInexpressible = false;
   private readonly script: FailingScript;
   private readonly actions: readonly Action[];
   private readonly last: Action;
   private readonly engine: VirtualEngine;
   private readonly streams = new Set<number>();
-  private flags = '';
+  private flags = 'flags=()';
   /** False: only the Go test can send some message of a stream. */
   private isWhole = true;
 
@@ -87,18 +171,20 @@ class ShellWriter {
   /** The lines that judge the result of the last action. */
   check(): string[] | undefined {
     const {last, actions} = this;
-    const {expected, got} = this.script;
+    const {expected, got, sign} = this.script;
+    if (last.do === 'no-crash') return [`crashed ${textWord(last.sign)} && shows`];
     const stream = actions.filter(
       (one): one is ActionOf<'watch'> => one.do === 'watch' && 'stream' in last && one.stream === last.stream,
     );
     const members = (last.do === 'start' ? last.starts : 'member' in last ? [last] : stream.slice(0, 1)).map(
       ({member}) => member,
     );
-    if (got.kind === 'exited') return members.map((member) => `survives ${member} || shows`);
+    const verdict = sign === undefined ? 'shows' : `{ crashed ${textWord(sign)} >/dev/null && shows; cannot; }`;
+    if (got.kind === 'exited') return members.map((member) => `survives ${member} || ${verdict}`);
+    if (last.do === 'http') return this.checkOfPage();
     const excuse =
       last.do === 'call' && got.kind !== 'unavailable' ? ['[ "$status" != 0 ] && timed_out && cannot'] : [];
-    if (last.do === 'call' && expected.kind === 'rejected')
-      return [...excuse, `grep -qF -- ${textWord(expected.error.replace(/".*/s, ''))} response || shows`];
+    if (last.do === 'call' && expected.kind === 'rejected') return [...excuse, `${saysError(expected.error)} || shows`];
     const facts = expected.kind === 'ok' ? expected.facts : [];
     const holds = facts.length === 0 || last.do !== 'call' ? '' : ` && holds ${responseCheck(facts)}`;
     if (last.do === 'call') return [...excuse, `[ "$status" = 0 ]${holds} || shows`];
@@ -115,10 +201,26 @@ class ShellWriter {
     ];
   }
 
+  private checkOfPage(): string[] {
+    const {expected, got} = this.script;
+    const excuse = got.kind === 'unavailable' ? [] : ['[ "$status" != 000 ] && ! timed_out || cannot'];
+    const conditions =
+      expected.kind === 'rejected'
+        ? [`[ "$status" = ${expected.httpStatus} ]`, ...(expected.error === '' ? [] : [saysError(expected.error)])]
+        : [
+            '[ "$status" = 200 ]',
+            ...(expected.kind === 'ok' && expected.facts.length > 0 ? [`holds ${responseCheck(expected.facts)}`] : []),
+          ];
+    return [...excuse, `${conditions.join(' && ')} || shows`];
+  }
+
   linesOf(action: Action, at: number): string[] {
     const isLast = at === this.actions.length - 1;
     // The verdict means nothing after a step that has failed here, but never on correct members.
-    const orStop = this.script.correct[at]?.kind === 'ok' ? ' || cannot' : '';
+    const correct = this.script.correct[at];
+    const isInRounds = this.actions.slice(0, at).some((one) => one.do === 'rounds');
+    const isBinding = 'binds' in action && action.binds !== undefined && !isInRounds;
+    const orStop = correct?.kind === 'ok' || isBinding ? ' || cannot' : '';
     switch (action.do) {
       case 'start':
         return this.start(action, isLast);
@@ -126,6 +228,19 @@ class ShellWriter {
         return startOfProxy(action);
       case 'stop':
         return [`stop ${action.member} ${action.signal.slice('SIG'.length)}`];
+      case 'signal':
+        return [`signal ${action.member} ${action.signal.slice('SIG'.length)}`];
+      case 'cut':
+        return [['cut_links', ...action.links.map((link) => link.join('-'))].join(' ')];
+      case 'http':
+        if (isLast) return [httpLine(action)];
+        return [
+          `${httpLine(action)}${correct?.kind === 'rejected' ? `; [ "$status" = ${correct.httpStatus} ] || cannot` : orStop}`,
+        ];
+      case 'load':
+        return [this.load(action)];
+      case 'rounds':
+        return [`for round in $(seq ${action.count}); do`];
       case 'identify':
         return [
           `${action.variable.name}=$(ctl ${action.member} endpoint status | cut -d, -f2 | tr -d ' ' | grep .) || cannot`,
@@ -145,7 +260,11 @@ class ShellWriter {
           ? this.call({...action, binds: undefined}, this.commandOf(action)).map(
               (line) => `${line} >response 2>&1; status=$?; cat response`,
             )
-          : this.call(action, this.commandOf(action)).map((line) => `${line}${orStop}`);
+          : this.call(action, this.commandOf(action)).map((line) =>
+              correct?.kind === 'rejected' && !isBinding
+                ? `${line} 2>&1 | grep -F -- ${errorWord(correct.error)} || cannot`
+                : `${line}${orStop}`,
+            );
       case 'watch':
         return this.watch(action);
       case 'events':
@@ -153,6 +272,7 @@ class ShellWriter {
       case 'close':
         return [`kill $(cat watch${action.stream}.pids)`];
       case 'is-running':
+      case 'no-crash':
         return [];
     }
   }
@@ -168,8 +288,10 @@ class ShellWriter {
       const environment = Object.entries(variables).flatMap(([name, text]) =>
         /^\w+$/.test(name) ? [`${name}=${textWord(text)} `] : [],
       );
-      const line = `${environment.join('')}start ${member} ${spec.initialClusterState} "${peers.join(',')}" "\${flags[@]}"`;
-      return isNew ? [flags, line] : [line];
+      const program = programsOf(this.actions).get(spec.release);
+      const prefix = `${environment.join('')}${program === 'etcd' ? '' : `program=${program} `}`;
+      const line = `${prefix}start ${member} ${spec.initialClusterState} "${peers.join(',')}"${args.length === 0 ? '' : ` "\${flags[@]}"`}`;
+      return isNew && args.length > 0 ? [flags, line] : [line];
     });
     const members = starts.map(({member}) => member);
     if (action === this.actions[0] && !isLast) return [...started, `ready ${members.join(' ')}`];
@@ -182,13 +304,9 @@ class ShellWriter {
     if (command === undefined) {
       const sent = `${retry}${this.post(action)}`;
       if (binds === undefined) return [sent];
-      const {variable, path} = binds;
+      const {$, name} = binds.variable;
       // etcdctl logs in by itself.
-      if (variable.$ === 'token' && !this.needsToken(variable.name)) return [];
-      const value = `${sent} | field ${path.at(-1)}`;
-      const isId = variable.$ === 'lease' || variable.$ === 'member';
-      const {name} = variable;
-      return [`${name}=$(${value})${isId ? ` && ${name}=$(printf %x "$${name}")` : ''}`];
+      return $ === 'token' && !this.needsToken(name) ? [] : [bindingOf(binds, (field) => `${sent} | ${field}`)];
     }
     const {words, lines} = command;
     const sent = [`${retry}ctl ${member}`, ...this.userOf(action), ...words];
@@ -196,11 +314,17 @@ class ShellWriter {
     return [binds === undefined ? line : `${binds.variable.name}=$(${line} | awk 'NR == 1 {print $2}' | grep .)`];
   }
 
+  private load(action: ActionOf<'load'>): string {
+    const command = this.commandOf(action);
+    if (command === undefined) return this.post(action).replace(/^post/, 'load');
+    return `while :; do ${this.call({...action, do: 'call'}, command).join('; ')}; done >/dev/null 2>&1 &`;
+  }
+
   private watch(action: ActionOf<'watch'>): string[] {
     const {stream, member, request} = action;
     const own = this.actions.filter((one): one is typeof action => one.do === 'watch' && one.stream === stream);
     const isOpen = this.streams.has(stream);
-    this.needsMoreOfProxy ||= this.streams.size > 0 && this.isGrpcProxy(member);
+    this.isInexpressible ||= this.streams.size > 0 && this.isGrpcProxy(member);
     this.streams.add(stream);
     const etcdctl = [`etcdctl --endpoints "$(client ${member})"`, ...this.userOf(action)].join(' ');
     const output = `>>watch${stream}.out 2>&1`;
@@ -237,9 +361,21 @@ class ShellWriter {
     // Only the gateway writes every response in the same way, with the names of the API.
     const {expected} = this.script;
     const isExamined = Object.is(action, this.last) && expected.kind === 'ok' && expected.facts.length > 0;
-    return isExamined || hasOwnToken || action.requiresLeader === true
-      ? undefined
-      : etcdctlCommand(action.rpc, action.request);
+    if (hasOwnToken || action.requiresLeader === true) return undefined;
+    const command = etcdctlCommand(action.rpc, action.request);
+    // A process for each request is too slow for a race.
+    const prefersGateway = isExamined || this.actions.some((one) => one.do === 'load' && Object.is(one, action));
+    if (!prefersGateway) return command;
+    if (this.hasGateway(action)) return undefined;
+    if (!isExamined) return command;
+    // etcdctl prints ids as numbers, which jq rounds.
+    const isExact = expected.facts.every(({value}) => variablesIn(value).length === 0);
+    const isPrinted = isExact && PRINTED_ALIKE.includes(action.rpc) && action.request['count_only'] === undefined;
+    return isPrinted && command !== undefined ? {words: [...command.words, '--write-out=json']} : undefined;
+  }
+
+  private hasGateway({member, rpc}: Request): boolean {
+    return !this.isGrpcProxy(member) && rpc !== 'KV/RangeStream';
   }
 
   private isGrpcProxy(name: string): boolean {
@@ -249,9 +385,8 @@ class ShellWriter {
   }
 
   private needsToken(name: string): boolean {
-    return this.actions.some(
-      (one) => 'rpc' in one && typeof one.token === 'object' && one.token.name === name && !this.commandOf(one),
-    );
+    const users = this.actions.filter((one) => variablesUsedBy(one).some((variable) => variable.name === name));
+    return users.some((one) => !('rpc' in one) || this.commandOf(one) === undefined);
   }
 
   private userOf({token}: Request): string[] {
@@ -263,8 +398,9 @@ class ShellWriter {
     return /^[^:\0]+$/.test(name) && /^[^\0]+$/.test(password) ? [`--user=${textWord(`${name}:${password}`)}`] : [];
   }
 
-  private post({member, rpc, request, token, requiresLeader}: Request, limit = ' --max-time 5'): string {
-    this.needsMoreOfProxy ||= this.isGrpcProxy(member);
+  private post(action: Request, limit = ' --max-time 5'): string {
+    const {member, rpc, request, token, requiresLeader} = action;
+    this.isInexpressible ||= !this.hasGateway(action);
     const authorization =
       typeof token === 'object' ? `"Authorization: $${token.name}"` : textWord(`Authorization: ${token}`);
     const headers = [

@@ -1,6 +1,9 @@
 // explain/bug-report/wrong-result.ts: the first action of a script at which a run does not get what every correct run gets.
 
 import {isDeepStrictEqual} from 'node:util';
+import {checkNamed} from '../../history/findings/checks.ts';
+import type {Finding} from '../../history/findings/finding.ts';
+import {type Action, rpcOf} from '../script/script.ts';
 import {type Fact, pathText} from './facts.ts';
 import type {Result} from './play-script.ts';
 
@@ -31,31 +34,42 @@ const isWithin = (fact: Fact, outer: Fact): boolean => outer.path.every((part, a
 export const factLike = (result: Result, fact: Fact): Fact | undefined =>
   result.kind === 'ok' ? result.facts.find((one) => pathText(one) === pathText(fact)) : undefined;
 
+export interface Trial {
+  readonly actions: readonly Action[];
+  readonly correct: readonly (Result | undefined)[];
+  readonly results: readonly Result[];
+}
+
 /**
  * A timeout can be bad luck, and so can all that follows from it. After one, only an exit is wrong, unless the failure
  * is an outage.
  */
-export function firstWrongResult(
-  correct: readonly (Result | undefined)[],
-  results: readonly Result[],
-  isOutage: boolean,
-): WrongResult | undefined {
+export function firstWrongResult({actions, correct, results}: Trial, finding: Finding): WrongResult | undefined {
+  const isOutage = checkNamed(finding.check).harm === 'outage';
   let isInStep = true;
   for (const [index, got] of results.entries()) {
-    const expected = correct[index];
-    if (expected?.kind !== 'ok' && expected?.kind !== 'rejected') continue;
-    if (got.kind === 'exited' || (got.kind === 'unavailable' && isOutage))
-      return {index, got, expected: expected.kind === 'ok' ? {kind: 'ok', facts: []} : expected};
+    const [action, right] = [actions[index], correct[index]];
+    if (action === undefined || (right?.kind !== 'ok' && right?.kind !== 'rejected')) continue;
+    const isDown = got.kind === 'exited' || (got.kind === 'unavailable' && isOutage);
     isInStep &&= got.kind !== 'unavailable';
-    if (!isInStep) continue;
-    if (expected.kind !== 'ok') {
-      if (isDeepStrictEqual(got, expected)) continue;
-      return {index, got, expected};
-    }
-    if (got.kind !== 'ok') return {index, got, expected: {kind: 'ok', facts: []}};
-    const wrong = expected.facts.filter((fact) => !hasFact(got, fact)).slice(0, FACTS_MAX);
-    const facts = expected.facts.filter((fact) => wrong.some((one) => isWithin(one, fact)));
-    if (facts.length > 0) return {index, got, expected: {kind: 'ok', facts}};
+    const expected = (isDown || isInStep) && got.kind !== 'skipped' ? missedIn(got, right) : undefined;
+    if (expected !== undefined && canBe(finding, action, got)) return {index, got, expected};
   }
   return undefined;
+}
+
+/** What the result lacks of the right one; undefined: nothing. */
+function missedIn(got: Result, right: Result): Result | undefined {
+  if (right.kind !== 'ok') return isDeepStrictEqual(got, right) ? undefined : right;
+  if (got.kind !== 'ok') return {kind: 'ok', facts: []};
+  const wrong = right.facts.filter((fact) => !hasFact(got, fact)).slice(0, FACTS_MAX);
+  const facts = right.facts.filter((fact) => wrong.some((one) => isWithin(one, fact)));
+  return facts.length === 0 ? undefined : {kind: 'ok', facts};
+}
+
+/** A build can differ from the model in more than one way, and the script must show this finding and no other. */
+function canBe({check, error, rpc}: Finding, action: Action, got: Result): boolean {
+  if (checkNamed(check).harm === 'exit') return got.kind === 'exited';
+  if (got.kind === 'rejected' && error !== undefined) return got.error.includes(error) || error.includes(got.error);
+  return rpc === undefined || action.isProbe === true || [rpc, undefined].includes(rpcOf(action));
 }

@@ -3,7 +3,7 @@
 import type {TranscribedCall} from '../../cluster/control/members/transcript.ts';
 import {type Fields, textOf} from '../../cluster/protocol/generator/bindings.ts';
 import {plainResponse, requestTypeOf, valueAt, withEachValue} from '../script/messages.ts';
-import {type Binding, idOf, MOVED, nameInPeerUrl, type Variable} from '../script/script.ts';
+import {type Binding, idOf, MOVED, nameInPeerUrl, type Template, type Variable} from '../script/script.ts';
 
 /** By RPC: the kind of value that its response has, and where. */
 export const CHOSEN: Readonly<Record<string, {readonly kind: Variable['$']; readonly path: readonly string[]}>> = {
@@ -60,6 +60,21 @@ export class ChosenValues {
     return withEachValue(requestTypeOf(rpc), request, (value, name, {kind}) =>
       name === 'peerURLs' ? this.urlFor(textOf(value)) : (this.variables.get(`${FIELD_KINDS[kind]} ${value}`) ?? value),
     );
+  }
+
+  /** Of a header or a body of HTTP. */
+  inText(text: string): Template {
+    const parts = text.split(/(https?:\/\/[^"\s]*|[\w.+/=-]+)/).map((part) => {
+      if (/^https?:\/\//.test(part)) return this.urlFor(part);
+      const key = Buffer.from(part, 'base64').toString('latin1');
+      const names = [`lease ${part}`, `member ${part}`, `token ${part}`, `key ${key}`];
+      return names.flatMap((name) => this.variables.get(name) ?? [])[0] ?? part;
+    });
+    const joined: (string | Variable)[] = [];
+    for (const part of parts)
+      if (typeof part === 'string' && typeof joined.at(-1) === 'string') joined.push(`${joined.pop()}${part}`);
+      else joined.push(part);
+    return joined.filter((part) => part !== '');
   }
 
   /** A real member would dial any URL that it accepts, so each of them becomes one on loopback. */

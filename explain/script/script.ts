@@ -29,6 +29,23 @@ export interface Request {
   readonly requiresLeader?: boolean | undefined;
 }
 
+/** A text with variables in it. There, ids are decimal and keys are in base64, as the JSON gateway has them. */
+export type Template = readonly (string | Variable)[];
+
+export interface Page {
+  readonly member: string;
+  readonly method: string;
+  /** With the query. */
+  readonly path: string;
+  readonly headers: Readonly<Record<string, Template>>;
+  readonly body: Template;
+  /** Absent: it is no path of the JSON gateway. */
+  readonly gatewayRpc?: string | undefined;
+}
+
+/** Two members. */
+export type Link = readonly [string, string];
+
 export interface Start {
   readonly member: string;
   readonly spec: StartSpec;
@@ -44,6 +61,9 @@ export type Action = {
   /** Afterwards, PROXY can stand in the place of a member. */
   | {readonly do: 'start-proxy'; readonly through: Through; readonly members: readonly string[]}
   | {readonly do: 'stop'; readonly member: string; readonly signal: 'SIGKILL' | 'SIGTERM'}
+  | {readonly do: 'signal'; readonly member: string; readonly signal: 'SIGSTOP' | 'SIGCONT'}
+  /** From now on, these links carry nothing, and all others work. */
+  | {readonly do: 'cut'; readonly links: readonly Link[]}
   | {readonly do: 'identify'; readonly member: string; readonly variable: Variable}
   /** The member becomes the leader, as it was in the run. */
   | {readonly do: 'lead'; readonly member: string; readonly among: readonly string[]}
@@ -52,12 +72,19 @@ export type Action = {
   | {readonly do: 'await'; readonly member: string}
   /** `revision`: in the header of its response in the run; absent: it has not succeeded there. */
   | ({readonly do: 'call'; readonly binds?: Binding | undefined; readonly revision?: number | undefined} & Request)
+  | ({readonly do: 'http'; readonly binds?: Binding | undefined} & Page)
   /** A message on a stream of watches, which is opened if necessary. */
   | ({readonly do: 'watch'; readonly stream: number} & Request)
   /** Waits for EVENTS_US, and looks at all that the stream has delivered. */
   | {readonly do: 'events'; readonly stream: number}
   | {readonly do: 'close'; readonly stream: number}
   | {readonly do: 'is-running'; readonly member: string}
+  /** For a race: several clients send it over and over, until the script ends. */
+  | ({readonly do: 'load'} & Request)
+  /** For a race: all later actions are done so many times. */
+  | {readonly do: 'rounds'; readonly count: number}
+  /** For a race: no log has a crash with this function in its stack. */
+  | {readonly do: 'no-crash'; readonly sign: string}
 );
 
 export type ActionOf<Kind extends Action['do']> = Extract<Action, {readonly do: Kind}>;
@@ -84,8 +111,12 @@ export const isRepeated = ({rpc, revision}: ActionOf<'call'>): boolean =>
 
 export const idOf = (member: string): Variable => ({$: 'member', name: `${member}ID`});
 
+export const rpcOf = (action: Action): string | undefined =>
+  action.do === 'http' ? action.gatewayRpc : 'rpc' in action ? action.rpc : undefined;
+
 export function variablesUsedBy(action: Action): Variable[] {
   if (action.do === 'lead') return [idOf(action.member)];
+  if (action.do === 'http') return variablesIn([action.headers, action.body]);
   return 'rpc' in action ? variablesIn([action.request, action.token ?? null]) : [];
 }
 

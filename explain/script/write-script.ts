@@ -1,22 +1,29 @@
 // explain/script/write-script.ts: makes a script from the transcript of a run. Calls that overlapped follow each
-// other in the order of their responses, and of all faults only the ends of processes remain.
+// other in the order of their responses, and only those faults remain that a shell can cause.
 
 import {onlyReads, rpcNameOf, serviceOf} from '../../base/rpcs.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import type {TranscribedCall, TranscribedStart, Transcript} from '../../cluster/control/members/transcript.ts';
+import type {
+  TranscribedCall,
+  TranscribedPage,
+  TranscribedStart,
+  Transcript,
+} from '../../cluster/control/members/transcript.ts';
 import type {StartSpec} from '../../cluster/port.ts';
 import type {Fields} from '../../cluster/protocol/generator/bindings.ts';
 import {sharedCodec} from '../../cluster/protocol/generator/codec.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Through} from '../../history/through.ts';
 import {ChosenValues} from '../script/chosen-values.ts';
+import {faultActions} from '../script/fault-actions.ts';
+import {gatewayResponse, rpcAt} from '../script/gateway-paths.ts';
 import {plainRequest, plainResponse, valueAt} from '../script/messages.ts';
 import {type Action, idOf, PROXY, type Request} from '../script/script.ts';
 
 /** The machines from which etcdsim only looks at the cluster, and those from which it also operates it. */
 const OBSERVERS: readonly string[] = ['status', 'end', 'end-of-run', 'final-read'];
 const OPERATORS: readonly string[] = ['operator', 'tools', 'faults'];
-/** They end by themselves, so a plan lists them like any call. */
+/** They end by themselves, so they are like any call. */
 const FINITE_STREAMS = /\/(?:RangeStream|Snapshot)$/;
 /** A shorter time between two actions is that of the network. */
 const PAUSE_US_MIN = 50_000;
@@ -24,7 +31,7 @@ const PAUSE_US_MIN = 50_000;
 /** Reads of users go through the log, and those of leases to the leader, so a script treats them like writes. */
 const isPlainRead = (rpc: string): boolean => onlyReads(rpc) && !['Auth', 'Lease'].includes(serviceOf(rpc));
 /** They name files or addresses of the simulated machines. */
-const FLAGS_OF_MACHINES = /-file$|-urls$|tls|cert|^discovery|^auth-token$/;
+const FLAGS_OF_MACHINES = /-file$|-urls$|tls|cert|^discovery|^auth-token$|^log-outputs?$|^logger$/;
 
 /** Actions are written in the order of `endUs`, because they use the variables of earlier ones. */
 interface Timed {
@@ -33,7 +40,7 @@ interface Timed {
   readonly write: () => readonly Action[];
 }
 
-/** A shell reads no stream but that of a watch. */
+/** A plan keeps its faults and pages by itself. */
 type Runner = 'shell' | 'plan';
 
 /** What the run has done until that time. Without `proxy`, each request goes to the member that its caller has meant. */
@@ -75,9 +82,11 @@ class ScriptWriter {
     this.values.learnIds(initial, calls);
     const later = starts.filter((one) => !founders.includes(one));
     const timed = [
-      ...later.map((start) => this.start(start)),
+      // A restart can begin in the microsecond in which the process has ended.
       ...this.stops(),
+      ...later.map((start) => this.start(start)),
       ...calls.flatMap((one) => this.call(one)),
+      ...(this.runner === 'shell' ? this.ofShell() : []),
     ]
       .filter(({beginUs}) => beginUs <= untilUs)
       .toSorted((a, b) => a.endUs - b.endUs);
@@ -124,15 +133,52 @@ class ScriptWriter {
     });
   }
 
+  private ofShell(): Timed[] {
+    return [
+      ...faultActions(this.record).map(({atUs, action}) =>
+        // A member without a quorum would never be ready.
+        (action.do === 'cut' && action.links.length > 0) || (action.do === 'signal' && action.signal === 'SIGSTOP')
+          ? {beginUs: atUs, endUs: atUs, write: () => [action]}
+          : this.disturbing(atUs, action),
+      ),
+      ...this.transcript.pages.flatMap((page) => this.page(page)),
+    ];
+  }
+
+  private page({purpose, member, through, atUs, request, response, rest = ''}: TranscribedPage): Timed[] {
+    const {method, path, headers = {}, body = ''} = request;
+    const gatewayRpc = rpcAt(path);
+    const isEndless = gatewayRpc !== undefined && sharedCodec().rpc(gatewayRpc).streaming;
+    if (purpose === 'aside' || (isEndless && gatewayRpc !== 'Lease/LeaseKeepAlive')) return [];
+    const write = (): Action[] => {
+      const sent = {
+        member: this.proxy !== undefined && through !== undefined ? PROXY : member,
+        headers: Object.fromEntries(Object.entries(headers).map(([name, text]) => [name, this.values.inText(text)])),
+        body: this.values.inText(body),
+      };
+      const isAnswered = gatewayRpc !== undefined && response?.status === 200;
+      const binds = isAnswered
+        ? this.values.bind(gatewayRpc, gatewayResponse(gatewayRpc, response.body + rest))
+        : undefined;
+      const waits = isAnswered && !isPlainRead(gatewayRpc) && this.unsettled.delete(member);
+      return [
+        ...(waits ? [{do: 'await', member} as const] : []),
+        {do: 'http', ...sent, method, path, gatewayRpc, binds},
+      ];
+    };
+    return [{beginUs: atUs, endUs: response?.atUs ?? atUs, write}];
+  }
+
   private call(call: TranscribedCall): Timed[] {
     const {host, method, requests, responses} = call;
     const rpc = rpcNameOf(method);
     const codec = sharedCodec();
     if (OBSERVERS.includes(host) || !codec.names.includes(rpc) || rpc.startsWith('Health/')) return [];
     // An operator asks and repeats until a step is done. Only its successes have changed something.
-    if (OPERATORS.includes(host) && (isPlainRead(rpc) || responses.length === 0)) return [];
+    const isStep = OPERATORS.includes(host) && (this.runner === 'plan' || call.purpose === 'aside');
+    if (isStep && (isPlainRead(rpc) || responses.length === 0)) return [];
     if (rpc === 'Watch/Watch') return this.watchStream(call);
-    const isCall = rpc === 'Lease/LeaseKeepAlive' || (this.runner === 'plan' && FINITE_STREAMS.test(rpc));
+    const isCall = rpc === 'Lease/LeaseKeepAlive' || FINITE_STREAMS.test(rpc);
     // The other streams of responses only read.
     if (codec.rpc(rpc).streaming && !isCall) return [];
     return requests.map(({atUs, message}, at) => {

@@ -4,7 +4,7 @@
 
 import type {Fiber} from '../../../base/env/fiber.ts';
 import {isIntermediary} from '../../../history/through.ts';
-import type {ClientPayload} from '../../../server-core/api/payloads.ts';
+import type {ClientPayload, HttpPart} from '../../../server-core/api/payloads.ts';
 import type {Method} from '../../../server-core/etcdserverpb/rpc.ts';
 import type {StartSpec} from '../../port.ts';
 import type {PayloadTap} from '../../protocol/wire/wire-network.ts';
@@ -23,6 +23,9 @@ export const EXAMINER = 'examiner';
 
 const HOSTS_ASIDE: readonly string[] = ['status', 'end', 'end-of-run', 'final-read', 'operator', 'tools', 'faults'];
 
+/** A stream of the gateway can be endless. */
+const REST_LENGTH_MAX = 10_000;
+
 interface Exchange {
   /** The machine of the client. */
   readonly host: string;
@@ -38,6 +41,8 @@ export interface TranscribedPage extends Exchange {
   readonly atUs: number;
   readonly request: Extract<ClientPayload, {kind: 'http'}>;
   response: {readonly atUs: number; readonly status: number; readonly body: string} | undefined;
+  /** What has followed the first part of the response's body. */
+  rest?: string;
 }
 
 /** One attempt of a call, or one stream. */
@@ -135,6 +140,8 @@ export class Transcript {
           call.failure = {atUs: nowUs(), message: payload.error.message};
         if (payload.kind === 'http-reply' && page !== undefined)
           page.response = {atUs: nowUs(), status: payload.status, body: payload.body};
+        if (payload.kind === 'message' && page !== undefined && (page.rest?.length ?? 0) < REST_LENGTH_MAX)
+          page.rest = `${page.rest ?? ''}${(payload.message as HttpPart).body}`;
       },
     };
   }
