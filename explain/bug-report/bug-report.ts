@@ -39,7 +39,11 @@ export interface BugReport {
   readonly title: string;
   readonly parts: ReportParts;
   /** `builds`: by their names on the PATH; none if the run has used the model. Absent: `obstacle` says why. */
-  readonly script?: {readonly text: string; readonly builds: Readonly<Record<string, Build>>};
+  readonly script?: {
+    readonly text: string;
+    readonly isHeavy: boolean;
+    readonly builds: Readonly<Record<string, Build>>;
+  };
   /** Absent: `obstacle` says why. */
   readonly test?: {readonly file: string; readonly text: string; readonly command: string};
   readonly obstacle?: string;
@@ -89,7 +93,13 @@ export function bugReportOf(record: RunRecord, finding: Finding, recordName: str
     title,
     test,
     parts: {...parts, configuration: configurationOf(record, starts, engine, script), reproduction},
-    ...(shell && {script: {text: scriptFile(shell, comment), builds: buildsOf(script.actions, engine)}}),
+    ...(shell && {
+      script: {
+        text: scriptFile(shell, comment),
+        isHeavy: script.actions.some((action) => action.do === 'load'),
+        builds: buildsOf(script.actions, engine),
+      },
+    }),
     ...(obstacle !== undefined && {obstacle}),
   };
 }

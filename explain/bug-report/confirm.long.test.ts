@@ -19,8 +19,8 @@ function server(name: string, code: string) {
 
 const [broken, fixed] = [server('broken', 'exit 1'), server('fixed', 'exit 0')];
 const unable = server('unable', 'echo no port; exit 2');
-const COUNT = join(folder, 'count');
-const racy = server('racy', `echo >>${COUNT}; [ $(wc -l <${COUNT}) = 2 ]`);
+// Only the first run can make the folder.
+const racy = server('racy', `mkdir ${join(folder, 'first')}`);
 
 test.each([
   [broken, fixed, 'Confirmed on a real server, 10 of 10 times; it passes on fixed, 2 of 2 times'],
@@ -40,7 +40,7 @@ test.each([
 test('a run that is ended does not count, and its processes end too', async () => {
   const [pidFile, ending] = [join(folder, 'pid'), new AbortController()];
   const failing = server('endless', `sleep 600 & echo $! >${pidFile}; wait`);
-  const confirming = confirm({script: 'etcd', failing}, {seconds: 600, signal: ending.signal});
+  const confirming = confirm({script: 'etcd', failing, isHeavy: true}, {seconds: 600, signal: ending.signal});
   const patiently = {timeout: 60_000};
   await vi.waitFor(() => expect(readFileSync(pidFile, 'utf8')).toMatch(/\d\n/), patiently);
   ending.abort();

@@ -11,7 +11,9 @@ const TIMES = 10;
 const TIMES_ON_BASELINE = 2;
 /** Each run of a script makes several attempts, so more runs seldom change "never". */
 const TIMES_IN_VAIN = 3;
-/** Of the time that is left when the runs begin. */
+/** A script mostly waits. */
+const RUNS_AT_ONCE = 3;
+/** Of the time limit. */
 const SHARE_OF_BASELINE = 1 / 3;
 
 /** An etcd, next to which its etcdctl may be. */
@@ -23,6 +25,8 @@ export interface Server {
 export interface Trial {
   /** For bash. It exits with 1 if the failure shows, and with 0 if not. */
   readonly script: string;
+  /** It keeps the processors busy, so its runs follow each other. */
+  readonly isHeavy?: boolean;
   readonly failing: Server;
   /** A build without the bug. */
   readonly baseline?: Server | undefined;
@@ -49,12 +53,17 @@ export async function confirm(trial: Trial, {seconds, signal}: TimeLimit): Promi
 async function tries(trial: Trial, server: Server, times: number, end: AbortSignal): Promise<Tries> {
   let [shownCount, passedCount] = [0, 0];
   let problem: string | undefined;
-  for (let count = 0; count < (shownCount > 0 ? times : Math.min(times, TIMES_IN_VAIN)) && !end.aborted; count++) {
-    const {status, lastLine} = await runOnce(trial, server, end);
-    if (status === 1) shownCount++;
-    else if (status === 0) passedCount++;
-    else if (!end.aborted) problem = lastLine;
-  }
+  let count = 0;
+  const repeat = async (): Promise<void> => {
+    while (count < (shownCount > 0 ? times : Math.min(times, TIMES_IN_VAIN)) && !end.aborted) {
+      count++;
+      const {status, lastLine} = await runOnce(trial, server, end);
+      if (status === 1) shownCount++;
+      else if (status === 0) passedCount++;
+      else if (!end.aborted) problem = lastLine;
+    }
+  };
+  await Promise.all(Array.from({length: trial.isHeavy === true ? 1 : RUNS_AT_ONCE}, repeat));
   return {build: server.name, shownCount, passedCount, ...(problem !== undefined && {problem})};
 }
 

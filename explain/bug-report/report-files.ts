@@ -31,7 +31,10 @@ export async function confirmationOf(
   if (failing === undefined || missing !== undefined)
     return {untried: `the file of etcd ${nameOfBuild(missing ?? etcd)} is not at hand`};
   const others = Object.fromEntries(Object.entries(older).map(([name, build]) => [name, serverOf(build)?.file ?? '']));
-  return confirm({script: script.text, failing, baseline: baseline && serverOf(baseline), others}, limit);
+  return confirm(
+    {script: script.text, isHeavy: script.isHeavy, failing, baseline: baseline && serverOf(baseline), others},
+    limit,
+  );
 }
 
 /** By name. `known`: a sentence for each known bug that it may be. */
