@@ -21,11 +21,11 @@ import {compareReleases, releaseOf} from '../server-core/release/release.ts';
 import {minorsBetween} from '../server-core/release/released.ts';
 import type {ExperimentsTask, Side, Subject} from './baseline/experiments/task.ts';
 import type {BaselineChoice} from './baseline/runs/same-seed.ts';
-import type {EarlierBuild} from './comparison/find-age.ts';
 import type {Job, RunJob} from './jobs/job.ts';
 import {secretOf} from './secrecy/withhold.ts';
 import type {CampaignSpec, RunKey} from './spec.ts';
 import {isOwnBaseline, isPart, partIndexOf, SEARCH} from './spec.ts';
+import type {EarlierBuild} from './trials/try-builds.ts';
 
 /** Paths on this machine. */
 export interface LocalFiles {
@@ -35,7 +35,7 @@ export interface LocalFiles {
   readonly binaries?: Readonly<Record<string, string>>;
   /** A worker of a queue can lack it. */
   readonly baseline?: Build | undefined;
-  /** Those of `past.earlier`. Only the machine with the state has them. */
+  /** Those of `past.earlier` that can be executed. Only the machine with the state has them. */
   readonly earlier?: readonly EarlierBuild[] | undefined;
   /** See ExperimentsTask. */
   readonly sharedFolder?: string | undefined;

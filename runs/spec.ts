@@ -12,7 +12,7 @@ import {EXPERIMENTS} from '../cluster/probes/experiments/experiment-schema.ts';
 import {buildOverride, buildsIn, choiceOf, type PlanOverride, planFileIn} from '../history/overrides.ts';
 import {COST} from '../reports/baseline/cost-summary.ts';
 import {DIFFERENTIAL} from '../reports/baseline/differential-summary.ts';
-import {BUILD_NAME, CHANGE_FIELDS} from './baseline/change/change.ts';
+import {BUILD_NAME, CHANGE_FIELDS, TESTED_BUILD} from './baseline/change/change.ts';
 
 const whole = z.number().int().min(0);
 
@@ -56,11 +56,9 @@ export const SPEC_SCHEMA = z.object({
   past: z
     .object({
       /** Tonight's, with the commit of its checkout if the binary names none. */
-      build: BUILD_NAME,
-      /** The other builds of the state that may be executed, the newest first. */
-      earlier: z.array(BUILD_NAME),
-      /** How many more it names that could not be executed, so that nothing was compared with them. */
-      lostCount: whole.optional(),
+      build: TESTED_BUILD,
+      /** The builds with which it is compared, the newest first. It also has those that are missing. */
+      earlier: z.array(TESTED_BUILD),
       /** Since the last night. `located`: `baseline.changed` has all of it. */
       change: z.enum(['none', 'located', 'unknown']),
       /** The entries of `Etcdsim-Accept` in the commits since the earlier builds. */
@@ -128,7 +126,7 @@ export const withoutDrivers = (overrides: readonly PlanOverride[]): PlanOverride
 
 /** Has the state had another build than tonight's? */
 export const hasEarlierBuild = ({past}: Pick<CampaignSpec, 'past'>): boolean =>
-  past !== undefined && past.earlier.length + (past.lostCount ?? 0) > 0;
+  past !== undefined && past.earlier.length > 0;
 
 /** The scenario that finds the most, and has the largest part of a campaign. */
 export const SEARCH = 'search';

@@ -9,8 +9,17 @@ interface Format {
   readonly formatVersion: number;
 }
 
+/** By version: turns the contents of an older file into those of the current version. */
+type Migrations = Readonly<Record<number, z.ZodType>>;
+
 /** `solution`: what the user can do about a damaged file. Throws InputError. */
-export function readVersioned<T>(path: string, wanted: Format, schema: z.ZodType<T>, solution: string): T {
+export function readVersioned<T>(
+  path: string,
+  wanted: Format,
+  schema: z.ZodType<T>,
+  solution: string,
+  migrations: Migrations = {},
+): T {
   const damaged = (why: string) => new UnusableFile(`${path}: damaged: ${why}`, solution);
   const text = readText(path);
   requireMemoryFor(text, 'json', path);
@@ -26,8 +35,9 @@ export function readVersioned<T>(path: string, wanted: Format, schema: z.ZodType
     throw new InputError(
       `${path}: a newer etcdsim wrote it (format ${formatVersion}, and this one reads ${wanted.formatVersion}); upgrade etcdsim`,
     );
-  if (formatVersion !== wanted.formatVersion) throw damaged('formatVersion: not a version');
-  const parsed = schema.safeParse(json, FIRST_ISSUE);
+  const migration = typeof formatVersion === 'number' ? migrations[formatVersion] : undefined;
+  if (formatVersion !== wanted.formatVersion && migration === undefined) throw damaged('formatVersion: not a version');
+  const parsed = (migration?.pipe(schema) ?? schema).safeParse(json, FIRST_ISSUE);
   if (parsed.success) return parsed.data;
   const [issue] = parsed.error.issues;
   throw damaged(`${issue?.path.join('.')}: ${issue?.message}`);

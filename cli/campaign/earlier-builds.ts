@@ -12,9 +12,15 @@ import {type Change, readChange} from '../../commands/pull-request/change.ts';
 import {type Build, buildsIn, nameOfBuild, type PlanOverride} from '../../history/overrides.ts';
 import {BUILD_NAME, type BuildName} from '../../runs/baseline/change/change.ts';
 import {readDiff} from '../../runs/baseline/change/source-diff.ts';
-import type {EarlierBuild} from '../../runs/comparison/find-age.ts';
 import type {CampaignSpec} from '../../runs/spec.ts';
-import {folderOfBuild, type KeptBuild, keyOfBuild, readKeptBuilds} from '../../runs/state/kept-builds.ts';
+import {
+  folderOfBuild,
+  type KeptBuild,
+  keyOfBuild,
+  readKeptBuilds,
+  testedBuildOf,
+} from '../../runs/state/kept-builds.ts';
+import type {EarlierBuild} from '../../runs/trials/try-builds.ts';
 import {buildsAt} from '../options/binary-option.ts';
 import {useDriver} from '../options/driver-option.ts';
 import {type Baseline, baselineOf} from './campaign-baseline.ts';
@@ -56,7 +62,7 @@ export async function earlierBuildsOf({state, mayExecute, id, overrides}: Night)
   for (const one of mayExecute ? others : []) {
     const found = await openBuild(state, one, tested);
     if (typeof found === 'string') notes.push(`not comparing with etcd ${nameOfBuild(one.build)}: ${found}`);
-    else builds.push({...found, replaces, name: one.build});
+    else builds.push({...found, replaces, name: testedBuildOf(one)});
   }
   const [newest] = builds;
   const isSameBuild = kept[0]?.key === key;
@@ -68,10 +74,9 @@ export async function earlierBuildsOf({state, mayExecute, id, overrides}: Night)
   const all = builds.length === 1 && !isSameBuild ? day : since(builds.at(-1)?.name);
   const accepts = acceptsIn((all ?? day)?.commits ?? [], notes);
   const past = {
-    build: BUILD_NAME.parse({...tested, commit}),
-    earlier: builds.map(({name}) => name),
-    ...(mayExecute && builds.length < others.length && {lostCount: others.length - builds.length}),
-    change: isSameBuild ? ('none' as const) : kindOfChange(baseline, tested, newest?.name === kept[0]?.build),
+    build: {...BUILD_NAME.parse({...tested, commit}), key},
+    earlier: mayExecute ? others.map(testedBuildOf) : [],
+    change: isSameBuild ? ('none' as const) : kindOfChange(baseline, tested, newest?.name.key === kept[0]?.key),
     accepts,
   };
   return {past, builds, baseline, notes: [...new Set(notes)]};

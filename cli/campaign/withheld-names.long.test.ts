@@ -1,6 +1,6 @@
 // Some of our cases are named after advisories, so a public job must not say which test a withheld run was.
 
-import {readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {existsSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {generateIdentity} from 'age-encryption';
 import {expect, onTestFinished, test} from 'vitest';
@@ -22,12 +22,12 @@ function publicJob(secret = '') {
 }
 
 /** The manifest and the command of the job list all tests, whether or not they have failed. */
-function placesThatTell(cwd, {stdout, stderr}) {
+function placesThatTell(cwd, {stdout, stderr}, telling = ADVISORY) {
   const files = readdirSync(cwd, {recursive: true, withFileTypes: true})
     .filter((entry) => entry.isFile() && entry.name !== 'campaign.json')
     .map((entry) => join(entry.parentPath, entry.name));
   const texts = [['the log', stdout + stderr], ...files.map((path) => [path, path + readFileSync(path, 'latin1')])];
-  return texts.flatMap(([place, text]) => (ADVISORY.test(text.replace(/"command":"[^"]*"/g, '')) ? place : []));
+  return texts.flatMap(([place, text]) => (telling.test(text.replace(/"command":"[^"]*"/g, '')) ? place : []));
 }
 
 test('with a secret, nothing names the cases that have failed, and their names accept them', async () => {
@@ -42,6 +42,49 @@ test('with a secret, nothing names the cases that have failed, and their names a
   const merge = await etcdsim('campaign', 'merge', 'out', '--accept', 'accept.txt', '--require-all', '--out', 'merged');
   expect([merge.code, placesThatTell(cwd, merge)]).toEqual([0, []]);
   expect(readdirSync(join(cwd, 'merged/runs'))).toEqual(CASES.map((_, at) => `withheld-${at}`));
+});
+
+const call = (rpc, request, as) => ({op: 'call', rpc, request, as});
+
+/** CVE-2026-33343: a nested transaction needs no permission. */
+const NESTED_PUT = {
+  planVersion: 1,
+  cluster: {release: '3.5.16', memberCount: 1},
+  safetyUs: 2_500_000,
+  traffic: {clientCount: 1, operationsPerSecond: 0.001, watcherCount: 0, leaseHolderCount: 0},
+  requests: [
+    {
+      atUs: 2_000_000,
+      target: {who: 'leader'},
+      calls: [
+        ...['root', 'alice'].map((name) => call('Auth/UserAdd', {name, password: 'pw'})),
+        call('Auth/RoleAdd', {name: 'root'}),
+        call('Auth/UserGrantRole', {user: 'root', role: 'root'}),
+        call('Auth/AuthEnable'),
+        call('KV/Txn', {success: [{request_txn: {success: [{request_put: {key: 'hidden-key'}}]}}]}, 'alice'),
+      ],
+    },
+  ],
+};
+
+test('a withheld cause is replayed from its encrypted record, and resolved by the release with the fix', async () => {
+  const {cwd, etcdsim} = publicJob(await generateIdentity());
+  const night = async (plan, release) => {
+    writeFileSync(join(cwd, 'plan.json'), JSON.stringify(plan));
+    const given = ['--release', release, '--seeds', '1..1', '--jobs', '1', '--state', 'state', '--out', release];
+    const {code, stdout, stderr} = await etcdsim('campaign', 'plan.json', ...given, '--json');
+    rmSync(join(cwd, 'plan.json'));
+    const told = plan === NESTED_PUT ? [] : placesThatTell(cwd, {stdout, stderr}, /hidden-key|without-permission|CVE-/);
+    const {causes} = JSON.parse(stdout);
+    const records = causes.flatMap(({withheld}) => withheld?.record ?? []);
+    const hasRecord = records.some((one) => existsSync(join(cwd, release, one)));
+    rmSync(join(cwd, release), {recursive: true});
+    return [code, causes.map(({status}) => status), hasRecord, told];
+  };
+  const quiet = {...NESTED_PUT, requests: []};
+  expect(await night(NESTED_PUT, '3.5.16')).toEqual([1, ['new'], true, []]);
+  expect(await night(quiet, '3.5.17')).toEqual([1, ['open'], true, []]);
+  expect(await night(quiet, '3.5.37')).toEqual([0, ['resolved'], false, []]);
 });
 
 test.runIf(isFullSweep)(

@@ -77,10 +77,12 @@ test('a regression fails its merge until it is accepted', async () => {
   expect(readStoredPlans(state)).toMatchObject(jsonIn(at('state-regression/plans.json')).plans);
   const merge = (...options) =>
     etcdsim('campaign', 'merge', at('night-regression'), '--state', state, '--fail-on', 'regression', ...options);
+  const [{regression}] = jsonIn(at('state-regression/state.json')).causes;
   expect(await merge('--out', at('m1'))).toMatchObject({
     status: 1,
     stdout: expect.stringContaining('FAILED  1 regression in 1 run'),
   });
+  expect(JSON.parse((await merge('--out', at('m3'), '--json')).stdout).causes).toMatchObject([{regression}]);
   expect(await merge('--out', at('m2'), '--accept', at(ACCEPT))).toMatchObject({
     status: 0,
     stdout: expect.stringContaining('PASSED  no regression in 1 run'),

@@ -15,8 +15,8 @@ import {failedLine} from '../../reports/story/story-text.ts';
 import {conditionOf, type WholeCampaign} from '../../runs/causes/condition.ts';
 import {factsOf} from '../../runs/causes/describe.ts';
 import {entriesOf, groupsOf} from '../../runs/causes/entries.ts';
-import {keyOfRun} from '../../runs/causes/groups.ts';
 import {printedNameOf} from '../../runs/causes/names.ts';
+import {keyOfRun} from '../../runs/causes/run-key.ts';
 import type {CampaignResults} from '../../runs/results/campaign-results.ts';
 import type {FailedRun, Tally} from '../../runs/results/tally.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
@@ -54,7 +54,7 @@ export function listedCauses(
       .map(({name, finding}) => ({run: isIndependent(finding) ? {...run, finding} : run, group: name})),
   );
   const rankOf = (run: FailedRun): number => (explained.has(keyOfRun(run)) ? 0 : 1);
-  return entriesOf({...options, id: options.spec.id, found})
+  return entriesOf({...options, found})
     .flatMap((entry): ListedCause[] => {
       const groups = groupsOf(entry);
       const [first, ...others] = named

@@ -6,7 +6,7 @@ import {EXPLAIN_SECONDS_MIN} from '../../explain/save-explanation.ts';
 import {planFileIn} from '../../history/overrides.ts';
 import type {Outcome} from '../../reports/campaign/campaign-report.ts';
 import {scenarioWord} from '../../reports/reproduce.ts';
-import {keyOfRun} from '../../runs/causes/groups.ts';
+import {keyOfRun} from '../../runs/causes/run-key.ts';
 import type {RunJob} from '../../runs/jobs/job.ts';
 import {type RunsEnd, storeRuns} from '../../runs/jobs/store-runs.ts';
 import {ResultStore} from '../../runs/output/result-store.ts';

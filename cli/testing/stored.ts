@@ -66,8 +66,9 @@ export function unpackArchive(archive: string): (name: string) => string {
 
 /** A file's JSON without the name and version of its format. */
 export function contentsOf(path: string): object {
-  const {format: _, formatVersion: __, ...contents} = jsonIn(path);
-  return contents;
+  const {format, formatVersion, ...contents} = jsonIn(path);
+  const hasVerdicts = formatVersion === 1 && ['etcdsim-state', 'etcdsim-causes'].includes(format);
+  return hasVerdicts ? {...contents, causes: contents.causes.map(withoutVerdicts)} : contents;
 }
 
 export const jsonIn = (path: string) => JSON.parse(readFileSync(path, 'utf8'));
@@ -95,3 +96,11 @@ export async function etcdsim(...args: string[]) {
     for (const spy of spies) spy.mockRestore();
   }
 }
+
+/** They become trials, which runs/trials/version-1.test.ts and the merges of stored campaigns test. */
+const withoutVerdicts = (cause: object): object =>
+  Object.fromEntries(
+    Object.entries(cause).filter(
+      ([key]) => !['comparison', 'age', 'regression', 'isUndated', 'isUntried'].includes(key),
+    ),
+  );

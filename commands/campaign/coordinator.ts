@@ -108,7 +108,7 @@ export class Coordinator {
       onFinish: ({kind}) => {
         this.isChanged = true;
         if (kind === 'explain' || kind === 'show') this.due.report = 0;
-        if (kind === 'compare' || kind === 'date') this.checkLimits();
+        if (kind === 'trial') this.checkLimits();
         this.share();
       },
     });

@@ -1,30 +1,23 @@
 // runs/causes/campaign-causes.ts: the causes of a campaign while it runs. It gets each failed run, and gives out the work that finds their causes.
 // It makes no run itself. Guarantee: every failed run is counted exactly once, under its cause or as one that waits, and so is each of its independent findings.
 
-import {join} from 'node:path';
-import {isCasePath} from '../../base/case-path.ts';
 import {EXPLAIN_SECONDS_MIN} from '../../explain/save-explanation.ts';
-import {selectionOf} from '../../history/counted-findings.ts';
 import {isSeenThrough} from '../../history/findings/independent.ts';
-import {signatureOf} from '../../history/findings/same-failure.ts';
 import type {FailRules} from '../../reports/campaign/campaign-report.ts';
 import {isFailing} from '../../reports/campaign/failing.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
-import {isCompared} from '../comparison/comparisons.ts';
 import {type PagesOptions, PagesToShow} from '../comparison/pages-to-show.ts';
-import type {Job} from '../jobs/job.ts';
-import type {LocalFiles} from '../local-files.ts';
-import {jobOf} from '../local-files.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import type {AcceptedFailures} from '../results/accepted-failures.ts';
 import {isWithheld} from '../secrecy/withhold.ts';
-import {type CampaignSpec, isReview, type RunKey, realKeyOf} from '../spec.ts';
+import {isReview} from '../spec.ts';
 import type {Replayed, ReplayTask} from '../state/replay.ts';
 import {replayTasks, standingCauses} from '../state/replay-tasks.ts';
 import type {State} from '../state/state.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
+import {isFinal} from '../trials/review.ts';
+import {TrialTasks} from '../trials/trial-tasks.ts';
 import type {Attribution} from './attribute.ts';
-import {ComparisonTasks} from './comparison-tasks.ts';
 import {blamedFinding, countedAs, namedFor, nameOfRun, nameWithoutIntermediary, severityOfCause} from './culprits.ts';
 import {isOpen} from './entries.ts';
 import {canContinue, type Explained, Explanations} from './explanations.ts';
@@ -47,22 +40,17 @@ import {keptRunsOf} from './kept-runs.ts';
 import {laterChangesFor} from './later-changes.ts';
 import {LikelyTriggers} from './likely-triggers.ts';
 import {shortNameOf} from './names.ts';
+import {type RunSource, type Sources, sourceOf} from './run-source.ts';
 import {SameBugs} from './same-bugs.ts';
 import {saveCauses} from './save-causes.ts';
 import {saveReplay} from './save-replay.ts';
-import type {CauseAnswer, CauseTask, ExplainTask, RunSource} from './tasks.ts';
+import type {CauseAnswer, CauseTask, ExplainTask} from './tasks.ts';
 import {secondsToExplain, type Turns} from './turns.ts';
 import {ExplanationOrder, partsForReplay} from './worst-first.ts';
 
-export interface CausesOptions extends Pick<PagesOptions, 'changes'>, FailRules {
-  readonly out: string;
+export interface CausesOptions extends Sources, Pick<PagesOptions, 'changes'>, FailRules {
   /** The name of the program, for commands. */
   readonly program: string;
-  readonly spec: CampaignSpec;
-  /** Absent, as in a merge: no case and no binary runs here, and no earlier failure is replayed. */
-  readonly local?: LocalFiles | undefined;
-  /** Makes a run again, if that is not the job that `spec` gives it. */
-  readonly jobOf?: ((run: RunKey) => Job) | undefined;
   readonly state: State;
   /** It has the explanations of earlier nights. */
   readonly stateFolder?: string | undefined;
@@ -88,7 +76,7 @@ export class CampaignCauses {
   private readonly tried = new WeakSet<KeptRun | Group>();
   private readonly firstLooks: FirstLooks;
   private readonly running = new Map<CauseTask, KeptRun | undefined>();
-  private readonly comparisons: ComparisonTasks;
+  private readonly trials: TrialTasks;
   /** See Found. */
   private readonly standing: Group[];
   private readonly pages: PagesToShow;
@@ -104,8 +92,8 @@ export class CampaignCauses {
   constructor(options: CausesOptions) {
     this.options = options;
     this.explanations = new Explanations(options);
-    this.comparisons = new ComparisonTasks(options, (run) => this.sourceOf(run));
-    this.order = new ExplanationOrder((group) => this.comparisons.ages.isRegression(group));
+    this.trials = new TrialTasks(options, {sourceOf: (run) => this.sourceOf(run), replays: this.replays});
+    this.order = new ExplanationOrder((group) => this.trials.isRegression(group));
     this.standing = standingCauses(options).map(({name, publicBug}) => ({name, publicBug, counts: [], runs: []}));
     for (const group of this.standing) this.explanations.reuse(group);
     this.sameBugs = new SameBugs(options.state);
@@ -119,15 +107,16 @@ export class CampaignCauses {
     for (const [name, same] of Map.groupBy(groups, (group) => group.name)) this.causes.set(name, fromShards(same));
     // Only an explanation finds the change of a later release, so a shard without one has named such runs by their finding.
     const renamed = groups.filter(({diagnosis}) => diagnosis?.cure?.kind === 'later-release').flatMap(findingNamesOf);
-    const isFinal = ({name, diagnosis, explanation}: Group) =>
+    const isNamedForGood = ({name, diagnosis, explanation}: Group) =>
       diagnosis?.isUndecided !== true && (explanation !== undefined || !renamed.includes(name));
     for (const [key, name, hasOther] of saved.flatMap(({decided}) => decided))
-      if (isFinal(groupIn(this.causes, name))) this.decided.set(key, [name, hasOther]);
+      if (isNamedForGood(groupIn(this.causes, name))) this.decided.set(key, [name, hasOther]);
     for (const replay of saved.flatMap(({replays}) => replays))
       if (!this.replays.has(replay.name)) this.addReplay(replay, {isQuiet: true});
     this.pages = new PagesToShow(options, {
       isWanted: (group) => this.hasUnacceptedRun(group) && !group.counts.some(({like}) => isWithheld(like.finding)),
-      decidedBy: (group) => this.comparisons.ofReview.decidedBy(group)?.run,
+      comparisonOf: (group) => this.trials.comparisonOf(group),
+      decidedBy: (group) => this.trials.decidedBy(group)?.run,
       sourceOf: (run) => this.sourceOf(run),
     });
     this.fixes = new Fixes(options, saved);
@@ -152,12 +141,13 @@ export class CampaignCauses {
     const {state, spec} = this.options;
     const nights = nightsBefore(state, spec.id);
     const failing = [...this.causes.values()].filter((group) => {
-      const {name, comparison} = group;
-      if (!this.hasUnacceptedRun(group) || (isReview(spec) && !isCompared(group))) return false;
+      const {name} = group;
+      const comparison = isReview(spec) ? this.trials.comparisonOf(group) : undefined;
+      if (!this.hasUnacceptedRun(group) || (isReview(spec) && !isFinal(comparison))) return false;
       const status = isOpen(pastOf([name], nights) ?? pastOf([shortNameOf(name)], nights)) ? 'open' : 'new';
-      const regression = this.comparisons.ages.isRegression(group) || undefined;
+      const regression = this.trials.isRegression(group) || undefined;
       const facts = {regression, isDifference: isOfDifference(group), severity: severityOfCause(group)};
-      return isFailing({status, ...facts, comparison: isReview(spec) ? comparison : undefined}, this.options);
+      return isFailing({status, ...facts, comparison}, this.options);
     });
     return new Set(failing.map(countedAs)).size;
   }
@@ -212,15 +202,15 @@ export class CampaignCauses {
     const next = () =>
       this.firstLooks.nextPublicBug(this.causes.values()) ??
       // The verdict of a night needs it, and its time may end.
-      (isReview(this.options.spec) ? undefined : this.nextComparison({isQuick: true})) ??
+      (isReview(this.options.spec) ? undefined : this.nextTrial({isQuick: true})) ??
       (isPatient ? undefined : page()) ??
       this.nextAttribution(isEarly) ??
       (isPatient && mayExplain ? page() : undefined) ??
-      this.nextComparison({isQuick: true}) ??
+      this.nextTrial({isQuick: true}) ??
       (compares && (isEarly || !isSorting) ? this.pages.next(this.causes.values()) : undefined) ??
       (mayExplain ? this.nextSameBug() : undefined) ??
-      explanation(({comparison}) => comparison?.verdict !== 'undecided') ??
-      (compares ? this.nextComparison({isQuick: false}) : undefined) ??
+      explanation((group) => this.trials.comparisonOf(group)?.verdict !== 'undecided') ??
+      (compares ? this.nextTrial({isQuick: false}) : undefined) ??
       explanation(() => true) ??
       this.nextAttribution(false);
     const [task, run] = replay === undefined ? (next() ?? []) : [replay];
@@ -244,11 +234,11 @@ export class CampaignCauses {
       groupIn(this.causes, task.name).publicBug = answer.bug;
     else if (task.kind === 'relate' && answer?.kind === 'relate' && answer.isSame) {
       if (groupIn(this.causes, task.bug).symptomOf === undefined) groupIn(this.causes, task.name).symptomOf = task.bug;
-    } else if (task.kind === 'compare' || task.kind === 'date') {
+    } else if (task.kind === 'trial') {
       const group = groupIn(this.causes, task.name);
-      this.comparisons.finish(group, answer);
+      this.trials.finish(group, task, answer);
       // The explanation of the state is that of the old bug with this name.
-      if (group.age?.verdict === 'regression') this.explanations.drop(group);
+      if (this.trials.newRegressionIn(group) !== undefined) this.explanations.drop(group);
     } else if (run !== undefined && answer?.kind === 'attribute') {
       removeFrom(groupIn(this.waiting, run.findingName), run);
       this.settle(run, answer);
@@ -259,7 +249,7 @@ export class CampaignCauses {
   /** Writes causes.json, and the seeds of each cause. Throws InputError. */
   save(): void {
     for (const group of this.causes.values()) group.trigger = this.triggers?.of(group) ?? group.trigger;
-    saveCauses(this.options.out, this.found, this.causes.values());
+    saveCauses(this.options.out, this.found, this.causes.values(), (group) => this.trials.isRegression(group));
   }
 
   private hasUnacceptedRun({name, publicBug, counts}: Group): boolean {
@@ -297,7 +287,6 @@ export class CampaignCauses {
     const isFirst = group.counts.length === 0;
     countIn(group, {like: run, count: 1});
     keepIn(group, [run]);
-    this.comparisons.update(group);
     if (isFirst && this.replays.get(name)?.result !== 'passes') this.explanations.reuse(group);
     if (isFirst) this.sameBugs.recall(group);
     if (isFirst && !isQuiet) this.options.onCause?.(name);
@@ -311,26 +300,8 @@ export class CampaignCauses {
     return group;
   }
 
-  /** Undefined: this machine cannot make the run again. */
   private sourceOf(run: KeptRun): RunSource | undefined {
-    const {spec, local, out} = this.options;
-    const key = realKeyOf(spec, run);
-    const isCase = isCasePath(key.scenario);
-    if (spec.binaries.length > 0 || (isCase && local === undefined)) return undefined;
-    // The seed of a small plan draws another plan.
-    const job =
-      run.replayOf !== undefined && !isCase ? undefined : (this.options.jobOf?.(key) ?? jobOf(spec, key, local ?? {}));
-    const about = spec.baseline === undefined && spec.past === undefined ? undefined : signatureOf(run.finding);
-    const again = job && {...job, baseline: undefined};
-    const only = selectionOf(run.finding);
-    return {
-      scenario: run.scenario,
-      record: run.record && join(out, run.record),
-      job: again,
-      only,
-      about,
-      isPublic: spec.secrecy !== undefined,
-    };
+    return sourceOf(run, this.options);
   }
 
   /** In a review, a page waits for the comparison, because nobody reads that of an old cause. */
@@ -349,10 +320,10 @@ export class CampaignCauses {
   }
 
   /** After --stop-after, the verdict is certain, and the time is for the explanations. */
-  private nextComparison({isQuick}: {readonly isQuick: boolean}): [CauseTask, KeptRun] | undefined {
+  private nextTrial({isQuick}: {readonly isQuick: boolean}): [CauseTask, KeptRun] | undefined {
     const {stopAfter = Number.POSITIVE_INFINITY} = this.options.spec.limits;
     if (isReview(this.options.spec) && this.failingCount >= stopAfter) return undefined;
-    return this.comparisons.next(
+    return this.trials.next(
       [...this.causes.values()].filter((one) => this.hasUnacceptedRun(one)),
       isQuick,
     );
@@ -361,8 +332,9 @@ export class CampaignCauses {
   private needsExplanation(group: Group): boolean {
     const {spec, failOn} = this.options;
     if (group.counts.some(({like}) => isWithheld(like.finding))) return false;
-    if (!isReview(spec)) return !isOfDifference(group) || this.comparisons.ages.isRegression(group);
-    return isCompared(group) && (group.comparison?.verdict !== 'old' || failOn === 'any');
+    if (!isReview(spec)) return !isOfDifference(group) || this.trials.isRegression(group);
+    const comparison = this.trials.comparisonOf(group);
+    return isFinal(comparison) && (comparison?.verdict !== 'old' || failOn === 'any');
   }
 
   /** `isOnlyNew`: only runs with a finding that no cause has yet. They come first anyway: they may have a new cause. */
@@ -404,7 +376,7 @@ export class CampaignCauses {
     );
     const isRationed = baseline === undefined && Number.isFinite(secondsLeft);
     for (const {group, rivalCount, begin} of this.order.turnsOf(waiting, turns, isRationed)) {
-      const decided = this.comparisons.ofReview.decidedBy(group);
+      const decided = this.trials.decidedBy(group);
       const runs = group.runs.filter((one) => this.sourceOf(one) !== undefined);
       const run = decided?.run ?? this.failedReplayIn(group) ?? runs[0];
       const source = run && this.sourceOf(run);
@@ -417,9 +389,9 @@ export class CampaignCauses {
         name: group.name,
         findingName: run.findingName,
         memberName: nameWithoutIntermediary(run),
-        keepsName: baseline !== undefined || this.comparisons.ages.isRegression(group),
+        keepsName: baseline !== undefined || this.trials.isRegression(group),
       };
-      const changed = baseline?.changed ?? group.age?.changed;
+      const changed = baseline?.changed ?? this.trials.newRegressionIn(group)?.changed;
       const known = {reduced: decided?.reduced, changed, package: blamedFinding(run).package};
       const out = this.explanations.outFor(group);
       return [{kind: 'explain', run: source, out, program, secondsMax, ...names, ...known}, run];
@@ -429,12 +401,12 @@ export class CampaignCauses {
 
   private awaitsExplanation(group: Group, {expectsCauses = false}: Turns): boolean {
     const {spec} = this.options;
-    const {ofReview, ages} = this.comparisons;
-    const isKnown = group.diagnosis !== undefined || ages.isRegression(group);
-    const isReady = isReview(spec) ? !ofReview.isRunning(group) : isKnown && !ages.isPending(group);
+    const isRegression = this.trials.isRegression(group);
+    const isKnown = isReview(spec) || group.diagnosis !== undefined || isRegression;
+    const isReady = isKnown && !this.trials.isPending(group);
     if (!isReady || this.tried.has(group) || !this.hasUnacceptedRun(group) || !this.needsExplanation(group))
       return false;
-    if (this.sameBugs.isSymptom(group, this.causes) && !ages.isRegression(group)) return false;
+    if (this.sameBugs.isSymptom(group, this.causes) && !isRegression) return false;
     // Only the shard that has replayed it continues it.
     return (
       group.explanation === undefined ||

@@ -30,10 +30,11 @@ import type {AcceptedFailures} from '../results/accepted-failures.ts';
 import {isWithheld} from '../secrecy/withhold.ts';
 import {type CampaignSpec, isReview} from '../spec.ts';
 import {storedSeverityOf} from '../state/state.ts';
+import {comparisonOf, isFinal} from '../trials/review.ts';
 import {blamedFinding, severityOfCause} from './culprits.ts';
 import type {Entry} from './entries.ts';
-import {groupsOf, isDifferenceEntry, isUndated, isUntried, regressionOf} from './entries.ts';
-import type {Found, KeptRun} from './found.ts';
+import {groupsOf, isDifferenceEntry, isUndated} from './entries.ts';
+import type {Alike, Found, KeptRun} from './found.ts';
 import {runCountOf} from './found.ts';
 import {KEPT_MAX, shortestFirst} from './groups.ts';
 import {fixesOf, nameOfFinding, printedNameOf, reportedNames} from './names.ts';
@@ -160,12 +161,12 @@ function detailOf(entry: Entry, {cure, title}: ReturnType<typeof factsOf>, date:
 }
 
 /** Says so if the time limit or a signal is why the entry has no explanation. */
-function earlyEndOf(entry: Entry, {endedBy}: Found): string {
+function earlyEndOf(entry: Entry, {endedBy}: Found, comparison: BaselineComparison | undefined): string {
   const isWanted =
     isActive(entry) &&
     entry.unseen === undefined &&
     !isDifferenceEntry(entry) &&
-    entry.own?.comparison?.verdict !== 'old' &&
+    comparison?.verdict !== 'old' &&
     !likesOf(entry).some(({finding}) => isWithheld(finding));
   if (endedBy === undefined || !isWanted || explanationOf(entry) !== undefined) return '';
   const search = entry.own === undefined ? 'the search for its cause' : 'the shrinking and the proof';
@@ -173,9 +174,9 @@ function earlyEndOf(entry: Entry, {endedBy}: Found): string {
 }
 
 /** A failure without a finished comparison is undecided, whatever has prevented it. */
-function comparisonOf({own}: Entry, {endedBy}: Found): BaselineComparison {
-  const comparison = own?.comparison;
-  if (comparison !== undefined && comparison.isUnfinished !== true) return comparison;
+function reviewedOf({own}: Entry, {endedBy}: Found, spec: CampaignSpec): BaselineComparison {
+  const comparison = own && comparisonOf(own, spec);
+  if (comparison !== undefined && isFinal(comparison)) return comparison;
   const end =
     endedBy === undefined ? 'the campaign stopped' : `${endedBy === 'time' ? 'the time limit' : 'a signal'} came`;
   const why = `${end} before the comparison had finished`;
@@ -183,13 +184,22 @@ function comparisonOf({own}: Entry, {endedBy}: Found): BaselineComparison {
 }
 
 /** If the only build of the state is tonight's, each cause is as old as that. */
-function ageOf(entry: Entry, spec: CampaignSpec): ReportedCause['age'] {
-  const {comparison, first} = entry.own?.age ?? {};
-  const isFromBefore = entry.status === 'open' || spec.past?.change === 'none';
-  const isEarlier = first !== undefined || (isFromBefore && !isUntried(entry, spec));
-  if (isUndated(entry, spec)) return {verdict: 'undecided', comparison, isEarlier};
-  const isOld = entry.own?.age?.verdict === 'old' || spec.past?.change === 'none';
-  return entry.status === 'new' && !isDifferenceEntry(entry) && isOld ? {verdict: 'old'} : undefined;
+function ageOf(entry: Entry, {past}: CampaignSpec): ReportedCause['age'] {
+  const {age, status} = entry;
+  const isSameBuild = past?.change === 'none';
+  if (age?.verdict === 'undecided' && isUndated(entry)) {
+    const isEarlier = age.isTried && (age.isEarlier || status === 'open' || isSameBuild);
+    return {verdict: 'undecided', comparison: age.comparison, isEarlier};
+  }
+  const isOld = age?.verdict === 'old' || (age === undefined && isSameBuild);
+  return status === 'new' && !isDifferenceEntry(entry) && isOld ? {verdict: 'old'} : undefined;
+}
+
+function regressionOf(entry: Entry): ReportedCause['regression'] {
+  if (entry.age?.verdict !== 'regression' || !isActive(entry)) return undefined;
+  const {regression} = entry.age;
+  // Its minimal reproduction executes fewer of them.
+  return {...regression, functions: explanationOf(entry)?.changed ?? regression.functions};
 }
 
 /** What other builds say about it. */
@@ -199,8 +209,8 @@ function comparedOf(
   spec: CampaignSpec,
 ): Pick<ReportedCause, 'comparison' | 'regression' | 'age' | 'bothBuilds'> {
   const {name} = entry;
-  const comparison = isReview(spec) && isActive(entry) ? comparisonOf(entry, found) : undefined;
-  const regression = regressionOf(entry, spec.past?.build);
+  const comparison = isReview(spec) && isActive(entry) ? reviewedOf(entry, found, spec) : undefined;
+  const regression = regressionOf(entry);
   const mayBeNew = regression !== undefined || (comparison !== undefined && comparison.verdict !== 'old');
   return {
     comparison,
@@ -209,6 +219,11 @@ function comparedOf(
     ...(mayBeNew && found.shown?.includes(name) === true && {bothBuilds: baselinePagePath(printedNameOf(name))}),
   };
 }
+
+const scenariosIn = (counts: readonly Alike[]): ReportedCause['scenarios'] =>
+  [...Map.groupBy(counts, ({like}) => like.scenario)]
+    .map(([scenario, own]) => ({scenario, runCount: runCountOf(own)}))
+    .filter(({runCount}) => runCount > 0);
 
 export function reportedCause(
   entry: Entry,
@@ -222,9 +237,6 @@ export function reportedCause(
   const groups = groupsOf(entry);
   const counts = groups.flatMap((one) => one.counts);
   const shown = counts.filter((one) => (status === 'accepted' ? !inDoubt.includes(one) : !accepted.includes(one)));
-  const scenarios = [...new Set(shown.map(({like}) => like.scenario))]
-    .map((scenario) => ({scenario, runCount: runCountOf(shown.filter(({like}) => like.scenario === scenario))}))
-    .filter(({runCount}) => runCount > 0);
   const kept = groups.flatMap((one) => one.runs.toSorted(shortestFirst)).slice(0, KEPT_MAX);
   // Whoever has the seed of a run can repeat it.
   const runs = kept.filter(({finding}) => !isWithheld(finding));
@@ -261,7 +273,10 @@ export function reportedCause(
     ...lead,
     ...(isSecret && {withheld: {record: encrypted}}),
     ...(intermediary !== undefined && {intermediary}),
-    detail: [detailOf(entry, facts, date), isReal || comparison?.isUnfinished ? '' : earlyEndOf(entry, found)]
+    detail: [
+      detailOf(entry, facts, date),
+      isReal || comparison?.isUnfinished ? '' : earlyEndOf(entry, found, comparison),
+    ]
       .filter(Boolean)
       .join('. '),
     hasNoCauseYet: status === 'new' && entry.own === undefined && facts.cure === undefined,
@@ -279,7 +294,7 @@ export function reportedCause(
     ...(experiment && {experiment}),
     ...(first?.finding.accesses && {accesses: first.finding.accesses}),
     isReal,
-    scenarios,
+    scenarios: scenariosIn(shown),
     firstSeen: past?.firstSeen ?? date,
     command: replayed === undefined ? ofRun : replayLine({program, record: join(out, replayed)}),
     ...(small === undefined &&

@@ -2,11 +2,14 @@
 // Guarantee: a run without an experiment can be listed with a cause that it resembles, but a bug's number never accepts it.
 
 import type {CauseStatus} from '../../reports/campaign/campaign-report.ts';
-import type {BuildName} from '../baseline/change/change.ts';
+import {isActive} from '../../reports/campaign/failing.ts';
 import type {AcceptedFailures} from '../results/accepted-failures.ts';
-import {type CampaignSpec, hasEarlierBuild} from '../spec.ts';
+import type {CampaignSpec} from '../spec.ts';
 import type {EarlierCause, Past, State} from '../state/state.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
+import {type Age, ageOf} from '../trials/age.ts';
+import {TrialTable} from '../trials/table.ts';
+import type {Trial} from '../trials/trial.ts';
 import type {Alike, Found, Group, Replay} from './found.ts';
 import {findingNamesOf, isOfDifference, symptomsOf} from './groups.ts';
 import {haveOtherDetails, isAmong, nameOfCure, shortNameOf, withoutPackage} from './names.ts';
@@ -27,12 +30,15 @@ export interface Entry {
   readonly accepted: readonly Alike[];
   /** Runs that only an experiment could accept, or show to be of an open cause. */
   readonly inDoubt: readonly Alike[];
+  /** With those of earlier nights, and what they say. Accepting it changes neither. */
+  readonly trials: readonly Trial[];
+  readonly age: Age | undefined;
 }
 
-type Regression = NonNullable<EarlierCause['regression']>;
+type Untried = Omit<Entry, 'trials' | 'age'>;
 
 export interface Evidence {
-  readonly id: string;
+  readonly spec: Pick<CampaignSpec, 'id' | 'past' | 'baseline'>;
   readonly found: Found;
   readonly state: State;
   readonly accepted: AcceptedFailures;
@@ -47,43 +53,25 @@ export const groupsOf = ({own, resembling}: Pick<Entry, 'own' | 'resembling'>): 
 
 export const isDifferenceEntry = ({own}: Pick<Entry, 'own'>): boolean => own !== undefined && isOfDifference(own);
 
-/** Tonight's, or that of an earlier night if the cause has not been resolved since. */
-export function regressionOf(
-  {own, earlier, past, status}: Entry,
-  tonight: BuildName | undefined,
-): Regression | undefined {
-  if (status === 'accepted' || status === 'resolved') return undefined;
-  const {verdict, without, first = tonight, executed = [], comparison} = own?.age ?? {};
-  const found =
-    verdict === 'regression' && without && first ? {without, first, functions: executed, comparison} : undefined;
-  const regression = (isOpen(past) ? earlier?.regression : undefined) ?? found;
-  // Its minimal reproduction executes fewer of them.
-  return regression && {...regression, functions: own?.explanation?.changed ?? regression.functions};
-}
-
 /** Could an earlier build still show that it is a regression? */
-export function isUndated(entry: Entry, {past: night}: Pick<CampaignSpec, 'past'>): boolean {
-  const {own, earlier, past, status} = entry;
-  if (night === undefined || !hasEarlierBuild({past: night}) || entry.unseen !== undefined) return false;
-  if (!['new', 'open'].includes(status)) return false;
-  if (regressionOf(entry, night.build) !== undefined || own?.age?.verdict === 'old') return false;
-  // No night keeps a difference from the model as a cause, so only a comparison says that it is new.
-  if (isDifferenceEntry(entry)) return own?.age !== undefined;
-  return !isOpen(past) || earlier?.isUndated === true;
-}
-
-/** Its first night can have been that of a regression, which must not turn green without a single run on an earlier build. */
-export function isUntried(entry: Entry, spec: Pick<CampaignSpec, 'past'>): boolean {
-  const seedCount = entry.own?.age?.comparison?.seedCount;
-  if (!isUndated(entry, spec) || entry.own?.age?.first !== undefined) return false;
-  if (entry.status === 'new') return spec.past?.change !== 'none' && (seedCount ?? 0) === 0;
-  return seedCount === undefined ? entry.earlier?.isUntried === true : seedCount === 0;
+export function isUndated(entry: Entry): boolean {
+  // No night keeps a difference from the model as a cause, so only a trial says that it is new.
+  const isAsked = !isDifferenceEntry(entry) || entry.own?.trials !== undefined;
+  return entry.age?.verdict === 'undecided' && isActive(entry) && isAsked;
 }
 
 /** Those that this night has found or resolved, and those that stand from earlier nights. */
 export function entriesOf(evidence: Evidence): Entry[] {
-  const {found, state, id} = evidence;
-  const nights = nightsBefore(state, id);
+  const table = new TrialTable(evidence.state, evidence.spec);
+  return untriedEntriesOf(evidence).map((entry) => {
+    const trials = table.rowsOf(namesOf(entry), groupsOf(entry), replayOf(evidence.found, entry.name));
+    return {...entry, trials, age: ageOf(trials, table.timeline)};
+  });
+}
+
+function untriedEntriesOf(evidence: Evidence): Untried[] {
+  const {found, state, spec} = evidence;
+  const nights = nightsBefore(state, spec.id);
   const byName = new Map<string, {own?: Group; resembling: Group[]}>();
   const settled = found.causes.filter(({diagnosis}) => diagnosis?.isUndecided !== true);
   for (const own of settled) byName.set(own.name, {own, resembling: []});
@@ -108,7 +96,7 @@ export function entriesOf(evidence: Evidence): Entry[] {
     const parts = byName.getOrInsertComputed(name, () => ({resembling: []}));
     parts.resembling.push(group);
   }
-  const entries = [...byName].map(([name, {own, resembling}]): Entry => {
+  const entries = [...byName].map(([name, {own, resembling}]): Untried => {
     const same = state.causes.find((one) => one.name === name);
     // An earlier release has named the cause without its detail or its package.
     const short = state.causes.find(
@@ -124,12 +112,12 @@ export function entriesOf(evidence: Evidence): Entry[] {
   });
   const isResolved = ({name}: EarlierCause) =>
     !entries.some((one) => namesOf(one).includes(name)) && replayOf(found, name)?.result === 'passes';
-  const resolved = open.filter(isResolved).map((earlier): Entry => {
+  const resolved = open.filter(isResolved).map((earlier): Untried => {
     const {name, formerNames} = earlier;
     return {...NO_RUNS, name, formerNames, earlier, past: pastOf(namesOf(earlier), nights), status: 'resolved'};
   });
   const listed = [...entries, ...resolved].flatMap(namesOf);
-  const standing = open.flatMap((earlier): Entry[] => {
+  const standing = open.flatMap((earlier): Untried[] => {
     const {name, formerNames, publicBug} = earlier;
     const unseen = found.standing?.find((one) => one.name === name);
     if (unseen === undefined || listed.includes(name)) return [];
@@ -154,7 +142,7 @@ const wasNameOf = (group: Group | undefined, {name, cure, isExplained}: EarlierC
   nameOfCure(group.diagnosis) !== undefined &&
   group.counts.some(({like}) => like.replayOf === name);
 
-function judged(entry: Omit<Entry, 'status' | 'accepted' | 'inDoubt'>, {accepted: list}: Evidence): Entry {
+function judged(entry: Omit<Untried, 'status' | 'accepted' | 'inDoubt'>, {accepted: list}: Evidence): Untried {
   const {name, own, resembling, earlier, past} = entry;
   const isListed = ({like}: Alike) => like.plant === undefined && list.hasCause(name, own?.publicBug);
   const isAccepted = (one: Alike) => one.like.isAccepted || (isListed(one) && one.like.hasOther !== true);

@@ -7,7 +7,8 @@ import {buildsIn} from '../../history/overrides.ts';
 import type {CampaignSpec} from '../spec.ts';
 import {blamedFinding, blameOf} from './culprits.ts';
 import type {Group, KeptRun} from './found.ts';
-import type {CauseTask, RunSource} from './tasks.ts';
+import type {RunSource} from './run-source.ts';
+import type {CauseTask} from './tasks.ts';
 
 interface FirstLooksOptions {
   readonly out: string;

@@ -10,10 +10,11 @@ import type {Diagnosis} from '../../explain/cause/failure.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {SEVERITIES} from '../../history/findings/severities.ts';
 import {placeCodeSchema, situationPartSchema} from '../../history/situation-schema.ts';
-import {BUILD_NAME} from '../baseline/change/change.ts';
+import {experimentSchema, trialSchema} from '../trials/trial.ts';
+import {causesOfVersion1} from '../trials/version-1.ts';
 import {NAME_PATTERN} from './names.ts';
 
-const FORMAT = {format: 'etcdsim-causes', formatVersion: 1} as const;
+const FORMAT = {format: 'etcdsim-causes', formatVersion: 2} as const;
 const FILE = 'causes.json';
 export const REPLAYS_FOLDER = 'replays';
 
@@ -28,9 +29,6 @@ const inside = z.string().refine(isInside, 'not a path inside the folder');
 const findingSchema = z
   .looseObject({rule: z.string(), check: z.string(), message: z.string(), kind: z.literal('violation')})
   .transform((finding) => finding as Finding);
-
-/** What an experiment has shown, and the line of Go at which a reviewer would say so. */
-const experiment = z.object({text: z.string(), line: z.string().optional()});
 
 const keptRun = z.object({
   scenario: z.string(),
@@ -66,7 +64,7 @@ const keptRun = z.object({
   /** When the builds parted in that run, and the first result that differs. */
   partedUs: count.optional(),
   difference: z.string().optional(),
-  experiment: experiment.optional(),
+  experiment: experimentSchema.optional(),
 });
 
 /** Runs that differ in nothing that a report shows. */
@@ -132,6 +130,8 @@ export const smallCaseSchema = z.object({
   seed: count,
   /** Absent: `scenario` is a case of the user, which runs from its file. */
   plan: z.record(z.string(), z.unknown()).optional(),
+  /** Of a withheld cause: the record that has all this. The other fields then say nothing about it. */
+  encrypted: inside.optional(),
   /** The releases that the campaign chose, which those of a later night replace. */
   releases: z.array(z.string()),
   /** Of its finding, which can be another one than that of the original run. */
@@ -147,41 +147,6 @@ export const smallCaseSchema = z.object({
   reached: z.array(situationPartSchema).optional(),
   /** The code around its holds and stalls. Absent in the states of etcdsim 0.7.0 and earlier. */
   places: z.array(placeCodeSchema).optional(),
-});
-
-const comparison = z.object({
-  verdict: z.enum(['new', 'old', 'undecided']),
-  seedCount: count,
-  failedCount: count,
-  baselineFailedCount: count,
-  isSameSeed: z.boolean().optional(),
-  difference: z.string().optional(),
-  fromUs: count.optional(),
-  pValue: z.number().optional(),
-  level: z.number().optional(),
-  why: z.string().optional(),
-  isUnfinished: z.boolean().optional(),
-  experiment: experiment.optional(),
-});
-
-/** What the builds of earlier nights say about a cause. */
-const age = z.object({
-  verdict: z.enum(['regression', 'old', 'undecided']),
-  comparison: comparison.optional(),
-  /** The last build without it, if it is a regression. The oldest build that is known to have it, unless that is tonight's. */
-  without: BUILD_NAME.optional(),
-  first: BUILD_NAME.optional(),
-  /** The functions in which those two differ, and those of them that its run executes. */
-  changed: z.array(z.string()).optional(),
-  executed: z.array(z.string()).optional(),
-});
-
-/** As the report and the state have it. */
-export const regressionSchema = z.object({
-  without: BUILD_NAME,
-  first: BUILD_NAME,
-  functions: z.array(z.string()).readonly(),
-  comparison: comparison.optional(),
 });
 
 const group = z.object({
@@ -201,12 +166,10 @@ const group = z.object({
   /** The cause whose bug it has too; see same-bugs.ts. */
   symptomOf: nameSchema.optional(),
   explanation: explanationSchema.optional(),
-  /** With the baseline. Absent: none has ended. */
-  comparison: comparison.optional(),
   /** See likely-triggers.ts. */
   trigger: z.string().optional(),
-  /** In a night. Absent: no earlier build was tried. */
-  age: age.optional(),
+  /** On the baseline or on earlier builds. Absent: none has ended. */
+  trials: z.array(trialSchema).optional(),
   small: smallCaseSchema.optional(),
 });
 
@@ -245,7 +208,6 @@ const found = z.object({
   endedBy: z.enum(['time', 'signal']).optional(),
 });
 
-export type Age = z.infer<typeof age>;
 export type KeptRun = z.infer<typeof keptRun>;
 export type Alike = z.infer<typeof alike>;
 export type SavedExplanation = z.infer<typeof explanationSchema>;
@@ -259,7 +221,7 @@ export type Found = z.infer<typeof found>;
 /** Undefined: the folder has no such file. Throws InputError. */
 export function readFound(folder: string): Found | undefined {
   const path = join(folder, FILE);
-  return existsSync(path) ? readVersioned(path, FORMAT, found, 'remove this file') : undefined;
+  return existsSync(path) ? readVersioned(path, FORMAT, found, 'remove this file', {1: causesOfVersion1}) : undefined;
 }
 
 export const writeFound = (folder: string, all: Found): void =>

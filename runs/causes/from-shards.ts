@@ -1,7 +1,5 @@
 // runs/causes/from-shards.ts: what several shards, or an earlier attempt, have found out about one cause.
 import {must} from '../../base/assert.ts';
-import {decisive} from '../comparison/comparisons.ts';
-import {decisiveAge} from './ages.ts';
 import type {Group} from './found.ts';
 
 /** `same`: the one with the most evidence first. It has no runs, because their lines are read again. */
@@ -9,8 +7,7 @@ export const fromShards = (same: readonly Group[]): Group => ({
   ...must(same[0], 'a shard has the cause'),
   counts: [],
   runs: [],
-  comparison: decisive(same.map(({comparison}) => comparison)),
-  age: decisiveAge(same.map(({age}) => age)),
+  ...(same.some(({trials}) => trials !== undefined) && {trials: same.flatMap(({trials = []}) => trials)}),
   publicBug: same.find(({publicBug}) => publicBug !== undefined)?.publicBug,
   trigger: same.find(({trigger}) => trigger !== undefined)?.trigger,
 });

@@ -2,17 +2,10 @@
 import {isDifference, isIndependent} from '../../history/findings/independent.ts';
 import {symptomOf} from '../../history/findings/same-failure.ts';
 import type {Alike, Group, KeptRun} from './found.ts';
+import {keyOfRun} from './run-key.ts';
 
 /** Seeds that are kept for each cause. */
 export const KEPT_MAX = 10;
-
-export const keyOfRun = ({
-  scenario,
-  release = '',
-  seed,
-  replayOf = '',
-}: Pick<KeptRun, 'scenario' | 'release' | 'seed' | 'replayOf'>): string =>
-  `${scenario} ${release} ${seed} ${replayOf}`.trimEnd();
 
 /** A run counts under each of its independent findings, and under its other failure. */
 export const keyOfFailure = (run: KeptRun): string =>

@@ -93,7 +93,7 @@ test('a hash of etcdsim 0.7 still accepts a run whose warning counts', () => {
 test('a crash that the baseline has too does not hide one in another function', () => {
   const {causes, report} = madeUpCampaign([{findings: [ADD, TAKE], old: [ADD]}], {baseline: BASELINE});
   const task = causes.take(60, {explains: false});
-  expect(task).toMatchObject({kind: 'compare', name: nameOf(TAKE), run: {only: selectionOf(TAKE)}});
+  expect(task).toMatchObject({kind: 'trial', name: nameOf(TAKE), run: {only: selectionOf(TAKE)}});
   expect(causes.take(60, {explains: false})).toBeUndefined();
   expect(report().causes.find(({name}) => name === nameOf(ADD)).comparison.verdict).toBe('old');
 });

@@ -56,7 +56,7 @@ test('a race is old once the baseline has shown it, and the other race of its ru
     baseline: BASELINE,
   });
   const task = causes.take(60, {explains: false});
-  expect(task).toMatchObject({kind: 'compare', name: nameOf(NEW), run: {only: {as: 'race', about: NEW.expectation}}});
+  expect(task).toMatchObject({kind: 'trial', name: nameOf(NEW), run: {only: {as: 'race', about: NEW.expectation}}});
   expect(causes.take(60, {explains: false})).toBeUndefined();
   expect(report().causes.find(({name}) => name === nameOf(OLD)).comparison.verdict).toBe('old');
   expect(report().change.executedCount).toBe(2);

@@ -12,7 +12,7 @@ import {planSchema} from '../../scenarios/plan/plan.ts';
 import type {State} from '../state/state.ts';
 import {blamedFinding, severityOfCause} from './culprits.ts';
 import type {Group, SmallCase} from './found.ts';
-import {keyOfRun} from './groups.ts';
+import {keyOfRun} from './run-key.ts';
 
 export interface SameBugQuestion {
   /** Of the cause whose run is tried, and of the one that has these triggers. */

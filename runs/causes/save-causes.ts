@@ -4,6 +4,7 @@ import {existsSync, rmdirSync, rmSync} from 'node:fs';
 import {join} from 'node:path';
 import {namesIn, readText, writeText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
+import {WITHHELD_RUNS} from '../../base/withheld-runs.ts';
 import {CAUSES_FOLDER} from '../../explain/save-explanation.ts';
 import {failedBy, selectionOf} from '../../history/counted-findings.ts';
 import {isDifference} from '../../history/findings/independent.ts';
@@ -17,8 +18,15 @@ import {printedNameOf} from './names.ts';
 const SEEDS_FILE = 'seeds.txt';
 
 /** `groups`: also the causes that have lost their runs. Throws InputError. */
-export function saveCauses(out: string, found: Found, groups: Iterable<Group>): void {
-  for (const group of [...found.causes, ...found.waiting]) group.small ??= wholeRunOf(group, out);
+export function saveCauses(
+  out: string,
+  found: Found,
+  groups: Iterable<Group>,
+  isRegression: (group: Group) => boolean,
+): void {
+  for (const group of [...found.causes, ...found.waiting])
+    if (!group.runs.some(({finding}) => isDifference(finding)) || isRegression(group))
+      group.small ??= wholeRunOf(group, out);
   writeFound(out, found);
   const folder = join(out, CAUSES_FOLDER);
   for (const {name, runs, counts} of found.causes) {
@@ -37,9 +45,12 @@ export function saveCauses(out: string, found: Found, groups: Iterable<Group>): 
   }
 }
 
-function wholeRunOf({runs, age}: Group, out: string): Group['small'] {
+function wholeRunOf({runs}: Group, out: string): Group['small'] {
+  const {encrypted} = runs.find((one) => one.encrypted !== undefined && one.replayOf === undefined) ?? {};
+  if (encrypted !== undefined)
+    return {scenario: WITHHELD_RUNS, seed: 0, encrypted, releases: [], symptom: '', isReal: false, isSmall: false};
   const run = runs.find(({record, replayOf}) => record !== undefined && replayOf === undefined);
-  if (run?.record === undefined || (isDifference(run.finding) && age?.verdict !== 'regression')) return undefined;
+  if (run?.record === undefined) return undefined;
   const path = join(out, run.record);
   try {
     const record = decodeRunRecord(readText(path), path);

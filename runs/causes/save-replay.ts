@@ -3,11 +3,12 @@
 import {join} from 'node:path';
 import {writeText} from '../../base/host/files.ts';
 import {RECORD_FILE} from '../../base/run-files.ts';
+import {WITHHELD_RUNS} from '../../base/withheld-runs.ts';
 import {isIndependent} from '../../history/findings/independent.ts';
 import {assertionOf, symptomOf} from '../../history/findings/same-failure.ts';
-import {isVulnerability} from '../../history/findings/severity.ts';
 import {replayLine, reproduceLine} from '../../reports/reproduce.ts';
 import {lineOf} from '../output/result-line.ts';
+import {vulnerabilityIn, withheldLine} from '../secrecy/withhold.ts';
 import type {CampaignSpec} from '../spec.ts';
 import type {Replayed, ReplayTask} from '../state/replay.ts';
 import type {Replay} from './found.ts';
@@ -24,7 +25,7 @@ interface Campaign {
 
 /** Throws InputError. */
 export function saveReplay(
-  {name, folder, small}: ReplayTask,
+  {name, folder, small, encrypted}: ReplayTask,
   replayed: Replayed,
   {out, program, spec, context}: Campaign,
 ): Replay {
@@ -33,8 +34,14 @@ export function saveReplay(
   if (replayed.result === 'not-run')
     return {name, trials, result: 'not-run', why: replayed.why, neededCount: replayed.neededCount};
   const {run, job, release} = replayed;
+  const withheld =
+    encrypted && withheldLine(lineOf(run, ''), spec, context.accepted, {scenario: WITHHELD_RUNS, seed: 0});
+  if (withheld !== undefined) {
+    const failed = keptRunOf({...withheld, folder: pathInside(out, folder)}, withheld.findings ?? [], context);
+    return {name, trials, result: 'fails', failed: {...failed, replayOf: name}};
+  }
   // The failure that was replayed was no vulnerability, so this run says nothing about it.
-  if (spec.secrecy !== undefined && [...run.findings, ...(run.differences ?? [])].some(isVulnerability))
+  if (spec.secrecy !== undefined && vulnerabilityIn(run) !== undefined)
     return {
       name,
       trials,

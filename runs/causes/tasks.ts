@@ -13,12 +13,9 @@ import {atPace, explanationEvents} from '../../explain/repeat/budget.ts';
 import type {FolderChoice} from '../../explain/repeat/run-folder.ts';
 import {runFolder} from '../../explain/repeat/run-folder.ts';
 import {explainRecord, type Known} from '../../explain/save-explanation.ts';
-import {failedBy, selectionOf} from '../../history/counted-findings.ts';
 import {engineOf} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {type Identity, signatureOf} from '../../history/findings/same-failure.ts';
-import {isVulnerability} from '../../history/findings/severity.ts';
-import type {Selection} from '../../history/overrides.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
@@ -29,42 +26,30 @@ import {parseRecordedPlan} from '../../scenarios/plan/plan.ts';
 import {textOf} from '../baseline/experiments/part-summary.ts';
 import type {Subject} from '../baseline/experiments/task.ts';
 import {type Compared, type CompareOptions, compareFailure} from '../baseline/runs/compare-failure.ts';
-import {type AgeQuestion, ageAmong, withFunctions} from '../comparison/find-age.ts';
 import {type ShowOptions, showBuilds} from '../comparison/show-builds.ts';
-import {isPartJob, type Job} from '../jobs/job.ts';
-import {runJob} from '../jobs/run-job.ts';
+import {aboutOnly, vulnerabilityIn} from '../secrecy/withhold.ts';
 import {type FixTask, isFixedByChange} from '../state/fixed-by-change.ts';
 import type {Replayed, ReplayTask} from '../state/replay.ts';
 import {replayEarlier, smallCaseOf} from '../state/replay.ts';
+import {replayWithheld} from '../state/replay-withheld.ts';
+import {type Question, type Tried, tryBuilds, withFunctions} from '../trials/try-builds.ts';
 import type {Attribution, KnownCauses} from './attribute.ts';
 import {attribute, hasOtherThan} from './attribute.ts';
 import {type Explained, folderOfCause} from './explanations.ts';
 import {type FirstPageOptions, writeFirstPage} from './first-page.ts';
-import type {Age, FirstPage} from './found.ts';
+import type {FirstPage} from './found.ts';
 import {nameOfCure} from './names.ts';
+import {placeOf, type RunSource, recordOf} from './run-source.ts';
 import type {SameBugQuestion} from './same-bugs.ts';
-
-/** Where a thread gets a failed run: from its record, or by making it again. */
-export interface RunSource {
-  /** Its name in the campaign. */
-  readonly scenario: string;
-  readonly record: string | undefined;
-  readonly job: Job | undefined;
-  /** Of its independent findings, this one is what counts, even if the run has passed. */
-  readonly only?: Selection | undefined;
-  /** The signature of the violation that counts, if the run has several. */
-  readonly about?: string | undefined;
-  /** No file and no answer may tell a vulnerability. */
-  readonly isPublic?: boolean | undefined;
-}
 
 interface AttributeTask extends KnownCauses {
   readonly kind: 'attribute';
   readonly run: RunSource;
 }
 
-interface CompareTask extends CompareOptions {
-  readonly kind: 'compare';
+/** `partedUs` and `subject` are about the newest build. */
+export interface TrialTask extends Question, Omit<CompareOptions, 'baseline'> {
+  readonly kind: 'trial';
   readonly run: RunSource;
   /** Of the cause. */
   readonly name: string;
@@ -72,9 +57,7 @@ interface CompareTask extends CompareOptions {
   readonly subject?: Subject | undefined;
 }
 
-interface AgeTask extends AgeQuestion, Pick<CompareTask, 'run' | 'name' | 'isQuick' | 'partedUs' | 'subject'> {
-  readonly kind: 'date';
-}
+type OnOneBuild = CompareOptions & Pick<TrialTask, 'run' | 'subject'>;
 
 export interface ExplainTask extends Known {
   readonly kind: 'explain';
@@ -120,8 +103,7 @@ export type CauseTask =
   | AttributeTask
   | FirstPageTask
   | SameBugTask
-  | CompareTask
-  | AgeTask
+  | TrialTask
   | ExplainTask
   | ShowTask;
 
@@ -132,8 +114,7 @@ export type CauseAnswer =
   | {readonly kind: 'describe'; readonly firstPage: FirstPage}
   | {readonly kind: 'recognise'; readonly bug: string | undefined}
   | {readonly kind: 'relate'; readonly isSame: boolean}
-  | ({readonly kind: 'compare'} & Compared)
-  | {readonly kind: 'date'; readonly age: Age}
+  | ({readonly kind: 'trial'} & Tried)
   | ({readonly kind: 'explain'} & Explained)
   | {readonly kind: 'show'}
   | {readonly kind: 'none'; readonly why: string};
@@ -143,7 +124,7 @@ const SEARCHING_PART = 0.65;
 
 /** Such tasks can take minutes, so they share the threads with the runs. */
 export const isLong = (task: CauseTask): boolean =>
-  ['explain', 'replay', 'fix', 'relate'].includes(task.kind) || ('isQuick' in task && !task.isQuick);
+  ['explain', 'replay', 'fix', 'relate'].includes(task.kind) || (task.kind === 'trial' && !task.isQuick);
 
 /** See PoolOptions.needsProcess. */
 export const startsRealMembers = (task: CauseTask): boolean => task.kind === 'replay' && task.spec.binaries.length > 0;
@@ -151,14 +132,13 @@ export const startsRealMembers = (task: CauseTask): boolean => task.kind === 're
 /** Does the task in this thread. */
 export async function doCauseTask(task: CauseTask): Promise<CauseAnswer> {
   try {
-    if (task.kind === 'replay') return {kind: 'replay', ...(await replayEarlier(task))};
+    if (task.kind === 'replay')
+      return {kind: 'replay', ...(await (task.encrypted ? replayWithheld(task, task.encrypted) : replayEarlier(task)))};
     if (task.kind === 'fix') return {kind: 'fix', isFixed: await isFixedByChange(task)};
     if (task.kind === 'recognise') return {kind: 'recognise', bug: publicBugOf(task.finding, task)};
     const record = await recordOf(task.run);
     const secret = task.run.isPublic === true ? vulnerabilityIn(record) : undefined;
-    const compare = (one: RunRecord, options: CompareTask): Promise<Compared> =>
-      secret === undefined ? compareRun(one, options) : compareWithheld(one, secret, options);
-    if (secret !== undefined && !('isQuick' in task)) return {kind: 'none', why: WITHHELD_WHY};
+    if (secret !== undefined && task.kind !== 'trial') return {kind: 'none', why: WITHHELD_WHY};
     if (task.kind === 'show' && record !== undefined) {
       await showBuilds(record, task);
       return {kind: 'show'};
@@ -173,17 +153,7 @@ export async function doCauseTask(task: CauseTask): Promise<CauseAnswer> {
         explain(record, task, isHurried),
       );
     }
-    if (task.kind === 'compare') return {kind: 'compare', ...(await compare(record, task))};
-    if (task.kind === 'date') {
-      const age = await ageAmong(
-        task,
-        async (baseline) => (await compare(record, withBuild(task, baseline))).comparison,
-      );
-      return {
-        kind: 'date',
-        age: secret === undefined ? await withFunctions(age, record, placeOf(task.run), task) : age,
-      };
-    }
+    if (task.kind === 'trial') return {kind: 'trial', ...(await tryRun(record, secret, task))};
     return {kind: 'attribute', ...(await attribute(record, placeOf(task.run), task))};
   } catch (error) {
     if (error instanceof InputError) return {kind: 'none', why: error.message};
@@ -191,12 +161,18 @@ export async function doCauseTask(task: CauseTask): Promise<CauseAnswer> {
   }
 }
 
-/** What the same seed has shown, and the plan of the experiments, are about the newest build. */
-function withBuild({builds, partedUs, subject, ...task}: AgeTask, baseline: CompareTask['baseline']): CompareTask {
-  return {...task, kind: 'compare', baseline, ...(baseline === builds[0] && {partedUs, subject})};
+async function tryRun(record: RunRecord, secret: Finding | undefined, task: TrialTask): Promise<Tried> {
+  const {run, isQuick, builds, partedUs, subject} = task;
+  const tried = await tryBuilds(task, (baseline) => {
+    const one = {run, isQuick, baseline, ...(baseline === builds[0] && {partedUs, subject})};
+    return secret === undefined ? compareRun(record, one) : compareWithheld(record, secret, one);
+  });
+  return secret === undefined
+    ? {...tried, trials: await withFunctions(tried.trials, record, placeOf(run), task)}
+    : tried;
 }
 
-async function compareRun(record: RunRecord, task: CompareTask): Promise<Compared> {
+async function compareRun(record: RunRecord, task: OnOneBuild): Promise<Compared> {
   const own = record.findings.filter((one) => signatureOf(one) === task.run.about);
   const about = own.length === 0 ? record : {...record, findings: own};
   return withExperiment(await compareFailure(about, placeOf(task.run), task), about, task);
@@ -204,15 +180,11 @@ async function compareRun(record: RunRecord, task: CompareTask): Promise<Compare
 
 const WITHHELD_WHY = 'its run shows a possible vulnerability, which a public job withholds';
 
-const vulnerabilityIn = (record: RunRecord | undefined): Finding | undefined =>
-  [...(record?.findings ?? []), ...(record?.differences ?? [])].find(isVulnerability);
-
 /** Of the answer, only the verdict and its numbers are kept. */
-async function compareWithheld(record: RunRecord, secret: Finding, task: CompareTask): Promise<Compared> {
-  const about = {...failedBy(record, selectionOf(secret)), findings: [secret]};
-  const {verdict, seedCount, failedCount, baselineFailedCount} = (await compareFailure(about, placeOf(task.run), task))
-    .comparison;
-  return {comparison: {verdict, seedCount, failedCount, baselineFailedCount}};
+async function compareWithheld(record: RunRecord, secret: Finding, task: OnOneBuild): Promise<Compared> {
+  const {comparison} = await compareFailure(aboutOnly(record, secret), placeOf(task.run), task);
+  const {verdict, isSameSeed, seedCount, failedCount, baselineFailedCount} = comparison;
+  return {comparison: {verdict, isSameSeed, seedCount, failedCount, baselineFailedCount}};
 }
 
 function hasSameBug(record: RunRecord, {run: source, triggers}: SameBugTask): boolean {
@@ -224,7 +196,7 @@ function hasSameBug(record: RunRecord, {run: source, triggers}: SameBugTask): bo
 async function withExperiment(
   compared: Compared,
   record: RunRecord,
-  {subject, baseline}: CompareTask,
+  {subject, baseline}: OnOneBuild,
 ): Promise<Compared> {
   const finding = mainFinding(record);
   if (compared.comparison.verdict !== 'undecided' || subject === undefined || finding === undefined) return compared;
@@ -236,18 +208,6 @@ async function withExperiment(
   const reduced = {plan: parseRecordedPlan(shown.record.plan, 'an experiment'), seed: shown.record.seed};
   // The explanation of a case runs its code, and takes no plan.
   return isCasePlan(record.plan) ? {comparison} : {comparison, reduced};
-}
-
-const placeOf = ({record, scenario}: RunSource): string => record ?? `a run of ${scenario}`;
-
-async function recordOf(run: RunSource): Promise<RunRecord | undefined> {
-  const {record: path, job} = run;
-  const text = path !== undefined && existsSync(path) ? readText(path) : job && (await runJob(job)).record;
-  if (text === undefined) return undefined;
-  const record = failedBy(decodeRunRecord(text, placeOf(run)), run.only);
-  // The record of another machine names the file of its case as it was there.
-  if (job === undefined || isPartJob(job) || !isCasePlan(record.plan)) return record;
-  return {...record, scenario: job.caseFile ?? job.scenario};
 }
 
 async function explain(record: RunRecord, task: ExplainTask, isHurried: () => boolean): Promise<CauseAnswer> {

@@ -3,8 +3,10 @@
 
 import {join} from 'node:path';
 import {RECORD_FILE} from '../../base/run-files.ts';
+import type {BaselineComparison} from '../../reports/campaign/campaign-report.ts';
 import type {Found, Group, KeptRun} from '../causes/found.ts';
-import type {RunSource, ShowTask} from '../causes/tasks.ts';
+import type {RunSource} from '../causes/run-source.ts';
+import type {ShowTask} from '../causes/tasks.ts';
 import type {Job} from '../jobs/job.ts';
 import {baselineOf, jobOf, type LocalFiles} from '../local-files.ts';
 import {keyOfLine} from '../output/result-line.ts';
@@ -24,6 +26,7 @@ export interface PagesOptions {
 /** What the causes know. */
 export interface CauseRuns {
   readonly isWanted: (group: Group) => boolean;
+  readonly comparisonOf: (group: Group) => BaselineComparison | undefined;
   readonly decidedBy: (group: Group) => KeptRun | undefined;
   readonly sourceOf: (run: KeptRun) => RunSource | undefined;
 }
@@ -63,9 +66,10 @@ export class PagesToShow {
   }
 
   private ofCause(causes: Iterable<Group>): Subject | undefined {
-    const {isWanted, decidedBy, sourceOf} = this.runs;
+    const {isWanted, comparisonOf, decidedBy, sourceOf} = this.runs;
     for (const group of causes) {
-      const {name, comparison, runs} = group;
+      const {name, runs} = group;
+      const comparison = comparisonOf(group);
       if (this.pages.has(name) || comparison === undefined || comparison.verdict === 'old' || !isWanted(group))
         continue;
       if (runs.some(({experiment}) => experiment !== undefined) || comparison.experiment !== undefined) continue;

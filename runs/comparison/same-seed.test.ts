@@ -11,12 +11,12 @@ import {AcceptedFailures} from '../results/accepted-failures.ts';
 import {CampaignResults} from '../results/campaign-results.ts';
 import {NO_STATE} from '../state/state.ts';
 import {fakeFile, fakeLines, fakeSpec, STALE} from '../testing/fake-shards.ts';
+import {answerOf, RARE} from '../testing/trials.ts';
 
 const BUILD = {sha256: 'ab'.repeat(32), version: '3.4.20'};
 const BASELINE = {build: BUILD, release: '3.4.20', replaces: '3.4.20', changed: ['wal.(*WAL).Save']};
 const EXIT = {check: 'panic', rule: 'member-exited', message: 'm1 exited unexpectedly: bad crc', error: 'bad crc'};
 const DIFFERS = {check: 'model', rule: 'response-differs', message: 'm1 differs', expectation: 'Range kvs'};
-const RARE = {verdict: 'undecided', seedCount: 30, failedCount: 1, baselineFailedCount: 0};
 
 /** A failed run. Each finding comes with what the baseline says of it. */
 function failed(...judged) {
@@ -45,8 +45,8 @@ function campaign(runs, {accept = [], limits = {}, passesUndecided = false, base
   const {causes} = results;
   let comparedCount = 0;
   for (let task = causes.take(60); task !== undefined; task = causes.take(60)) {
-    if (task.kind === 'compare') comparedCount++;
-    causes.finish(task, task.kind === 'compare' ? {kind: 'compare', comparison: RARE} : undefined);
+    if (task.kind === 'trial') comparedCount++;
+    causes.finish(task, task.kind === 'trial' ? answerOf(task, RARE) : undefined);
   }
   const report = results.report(fakeFile(spec));
   const verdicts = Object.fromEntries(report.causes.map(({name, comparison}) => [name, comparison?.verdict]));

@@ -13,15 +13,12 @@ import {AcceptedFailures} from '../results/accepted-failures.ts';
 import {CampaignResults} from '../results/campaign-results.ts';
 import {NO_STATE} from '../state/state.ts';
 import {fakeFile, fakeLines, fakeSpec, STALE} from '../testing/fake-shards.ts';
+import {answerOf, NEW, OLD, RARE} from '../testing/trials.ts';
 
 const BUILD = {sha256: 'ab'.repeat(32), version: '3.4.20'};
 const BASELINE = {build: BUILD, release: '3.4.20', replaces: '3.4.20', changed: ['wal.(*WAL).Save']};
 const EXIT = {check: 'panic', rule: 'member-exited', message: 'm1 exited unexpectedly: bad crc', error: 'bad crc'};
 const differs = (expectation) => ({check: 'model', rule: 'response-differs', message: 'm1 differs', expectation});
-
-const NEW = {verdict: 'new', seedCount: 5, failedCount: 5, baselineFailedCount: 0, pValue: 1 / 252, level: 0.05};
-const OLD = {verdict: 'old', seedCount: 2, failedCount: 2, baselineFailedCount: 2};
-const RARE = {verdict: 'undecided', seedCount: 30, failedCount: 1, baselineFailedCount: 0};
 
 /** `answerTo` undefined: the time limit ends that comparison. `failOn` undefined: the option is not given. */
 function campaign({fails = [], differences = [], answerTo = () => undefined, failOn = undefined, ...given}) {
@@ -45,10 +42,10 @@ function campaign({fails = [], differences = [], answerTo = () => undefined, fai
   const tasks = [];
   for (let task = causes.take(60); task !== undefined; task = causes.take(60)) {
     if (task.kind !== 'show')
-      tasks.push(task.kind === 'compare' ? `${task.isQuick ? 'quick' : 'thorough'} ${task.name}` : task.kind);
-    const comparison = task.kind === 'compare' ? answerTo(task) : undefined;
-    if (task.kind === 'compare' && comparison === undefined) causes.endedBy = 'time';
-    causes.finish(task, comparison && {kind: 'compare', comparison});
+      tasks.push(task.kind === 'trial' ? `${task.isQuick ? 'quick' : 'thorough'} ${task.name}` : task.kind);
+    const comparison = task.kind === 'trial' ? answerTo(task) : undefined;
+    if (task.kind === 'trial' && comparison === undefined) causes.endedBy = 'time';
+    causes.finish(task, comparison && answerOf(task, comparison));
   }
   causes.save();
   const report = results.report(fakeFile(spec));

@@ -234,7 +234,7 @@ test.each([
   [(text) => text.slice(0, -9), 'damaged: not complete JSON; restore it'],
   [() => 'null', 'damaged: its format is not etcdsim-state'],
   [(text) => text.replace('"name":"14370"', '"name":"../x"'), 'damaged: causes.0.name: '],
-  [(text) => text.replace('"formatVersion":1', '"formatVersion":2'), 'a newer etcdsim wrote it'],
+  [(text) => text.replace('"formatVersion":2', '"formatVersion":3'), 'a newer etcdsim wrote it'],
 ])('a state that cannot be read is not overwritten: %#', (change, message) => {
   const stateFolder = newFolder();
   night(stateFolder, 1, {fails: [STALE]});

@@ -47,7 +47,7 @@ const UNDECIDED_SHOWN = 10;
 export function makeReport(input: ReportInput): CampaignReport {
   const {file, tally, found, failOn, command} = input;
   const {spec, seconds} = file;
-  const entries = entriesOf({...input, id: spec.id});
+  const entries = entriesOf({...input, spec});
   const tonight = nightOf(input, entries);
   const hasState = input.stateFolder !== undefined;
   const nights = hasState ? [...earlierNights(input, entries), tonight] : [];

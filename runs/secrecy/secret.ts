@@ -66,6 +66,15 @@ export class Secret {
     return encrypter.encrypt(text);
   }
 
+  /** Throws InputError if another key has encrypted it. */
+  async decrypt(bytes: Uint8Array): Promise<string> {
+    const decrypter = new (await import('age-encryption')).Decrypter();
+    decrypter.addIdentity(this.identity);
+    return decrypter.decrypt(bytes, 'text').catch(() => {
+      throw new InputError(`${SECRET}: this key does not open the record`);
+    });
+  }
+
   private hash(text: string): Buffer {
     return createHmac('sha256', this.identity).update(text).digest();
   }

@@ -3,13 +3,15 @@
 // A run with a `security` finding is replaced before anything stores it: its line gets the finding `withheld`, and its
 // scenario and seed are left out. Its record is encrypted, or dropped if there is no secret. So causes, reports, the
 // state and merges never see the finding.
-import {finding} from '../../history/findings/finding.ts';
+import {failedBy, selectionOf} from '../../history/counted-findings.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import {identityOf, signatureOf} from '../../history/findings/same-failure.ts';
 import {isNameOfVulnerability, isVulnerability} from '../../history/findings/severity.ts';
+import type {RunRecord} from '../../history/run-record.ts';
 import {nameOfFinding} from '../causes/names.ts';
 import {fieldsOfKey, keyOfLine, type ResultLine} from '../output/result-line.ts';
 import type {AcceptedFailures} from '../results/accepted-failures.ts';
-import {type CampaignSpec, withheldKeyOf} from '../spec.ts';
+import {type CampaignSpec, type RunKey, withheldKeyOf} from '../spec.ts';
 import type {State} from '../state/state.ts';
 import {Secret} from './secret.ts';
 import {isPublicJob, type Variables} from './visibility.ts';
@@ -21,6 +23,15 @@ export const WITHHELD = 'withheld';
 export const ENCRYPTED_RECORD_FILE = 'run.json.age';
 
 export const isWithheld = ({rule}: {readonly rule?: string | undefined}): boolean => rule === WITHHELD;
+
+export const vulnerabilityIn = (run: Pick<RunRecord, 'findings' | 'differences'> | undefined): Finding | undefined =>
+  [...(run?.findings ?? []), ...(run?.differences ?? [])].find(isVulnerability);
+
+/** The record as if this were its only failure. */
+export const aboutOnly = (record: RunRecord, secret: Finding): RunRecord => ({
+  ...failedBy(record, selectionOf(secret)),
+  findings: [secret],
+});
 
 /** For the spec of a campaign. A deliberate defect is no secret. Throws InputError. */
 export async function secrecyOf(env: Variables, plant: string | undefined): Promise<CampaignSpec['secrecy']> {
@@ -58,8 +69,13 @@ function harmlessPartOf(line: ResultLine): Omit<ResultLine, 'run'> {
   };
 }
 
-/** What a public job stores in place of this line. Undefined: the line can be stored as it is. */
-export function withheldLine(line: ResultLine, spec: CampaignSpec, accepted: AcceptedFailures): ResultLine | undefined {
+/** What a public job stores in place of this line. Undefined: the line can be stored as it is. `key`: of a run that is none of the campaign's. */
+export function withheldLine(
+  line: ResultLine,
+  spec: CampaignSpec,
+  accepted: AcceptedFailures,
+  key?: RunKey,
+): ResultLine | undefined {
   if (spec.secrecy === undefined) return undefined;
   const found = (line.verdict === 'violation' ? (line.findings ?? []) : []).map(
     (one) => ({...one, kind: 'violation'}) as const,
@@ -79,7 +95,7 @@ export function withheldLine(line: ResultLine, spec: CampaignSpec, accepted: Acc
   const age = ages.includes('new') ? 'new' : ages.every((one) => one === 'old') ? 'old' : undefined;
   const {check, rule, message} = standIn;
   return {
-    ...fieldsOfKey(withheldKeyOf(spec, run)),
+    ...fieldsOfKey(key ?? withheldKeyOf(spec, run)),
     ...harmlessPartOf(line),
     ...{verdict: 'violation', check, rule, message, findings: [standIn]},
     ...(isAccepted && {accepted: true}),
@@ -99,6 +115,7 @@ export function publicView(state: State, {secrecy}: Pick<CampaignSpec, 'secrecy'
   const shown = <T>(byName: Readonly<Record<string, T>>): Record<string, T> =>
     Object.fromEntries(Object.entries(byName).filter(([name]) => isShown(name)));
   return {
+    ...state,
     causes: state.causes.filter(({name}) => isShown(name)),
     nights: state.nights.map((night) => ({...night, causes: shown(night.causes)})),
   };

@@ -44,7 +44,8 @@ export function fixTasks({spec, state, local}: Review): FixTask[] {
   const causes = state.causes.flatMap(({name, small, publicBug, executed}) => {
     const mayExecute = executed === undefined || executesAny(executed, changed);
     const isWanted = publicBug === undefined && mayExecute && isOpen(pastOf([name], nights));
-    return isWanted && small?.isReal === true ? {name, small} : [];
+    // A review must not say which change fixes a withheld cause.
+    return isWanted && small?.isReal === true && small.encrypted === undefined ? {name, small} : [];
   });
   return [...bugs, ...causes]
     .filter((_, at) => at % spec.shard.count === spec.shard.index - 1)

@@ -10,8 +10,9 @@ const mentions = ({causes, resolved}: StoredNight, cause: EarlierCause): boolean
   namesOf(cause).some((name) => Object.hasOwn(causes, name) || resolved.includes(name));
 
 /** Of the older nights, only the first and the last of each remaining cause stay. */
-export function withoutOldNights({causes, nights}: State): State {
-  if (nights.length <= NIGHTS_KEPT) return {causes, nights};
+export function withoutOldNights(state: State): State {
+  const {causes, nights} = state;
+  if (nights.length <= NIGHTS_KEPT) return state;
   const recent = nights.slice(-NIGHTS_KEPT);
   const remaining = causes.filter(
     (cause) => isOpen(pastOf(namesOf(cause), nights)) || recent.some((night) => mentions(night, cause)),
@@ -29,5 +30,5 @@ export function withoutOldNights({causes, nights}: State): State {
       ...night,
       causes: Object.fromEntries(Object.entries(night.causes).filter(([name]) => names.has(name))),
     }));
-  return {causes: remaining, nights: [...older, ...recent]};
+  return {...state, causes: remaining, nights: [...older, ...recent]};
 }

@@ -1,4 +1,4 @@
-import {mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
@@ -30,7 +30,8 @@ test('the state keeps the last five builds with their tools, each with its first
 test('a binary that was built again during the campaign is not kept under the name of the tested one', () => {
   const {state, keep} = newState();
   expect(() => keep('a', 'night', '0'.repeat(64))).toThrow('was replaced during the campaign');
-  expect(readKeptBuilds(state)).toEqual([]);
+  const kept = readKeptBuilds(state).map(({key}) => existsSync(folderOfBuild(state, key)));
+  expect(kept, 'the next night must know that it is missing').toEqual([false]);
 });
 
 test('a list cannot name a folder outside of the state', () => {

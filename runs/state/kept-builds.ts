@@ -1,5 +1,5 @@
 // runs/state/kept-builds.ts: the builds of the last nights, with their tools and drivers. They tell a regression from an old bug.
-// Guarantee: builds.json is replaced in one step, after the folder that it names is written. This file executes nothing.
+// Guarantee: builds.json is replaced in one step, after the folder that it names is written or has failed. This file executes nothing.
 import {existsSync, rmSync, statSync} from 'node:fs';
 import {join} from 'node:path';
 import {z} from 'zod';
@@ -8,7 +8,7 @@ import {readVersioned} from '../../base/host/versioned-file.ts';
 import {InputError} from '../../base/input-error.ts';
 import {DRIVER_NAME, sha256Of} from '../../cluster/engines/binary/build-file.ts';
 import {BUILDS_FOLDER, type BuildFiles, copyBuild, hashOfBuild} from '../baseline/build-copies.ts';
-import {BUILD_NAME, type BuildName} from '../baseline/change/change.ts';
+import {BUILD_NAME, type TestedBuild} from '../baseline/change/change.ts';
 
 const FORMAT = {format: 'etcdsim-builds', formatVersion: 1} as const;
 const FILE = 'builds.json';
@@ -29,6 +29,8 @@ const keptBuild = z.object({
 });
 
 export type KeptBuild = z.infer<typeof keptBuild>;
+
+export const testedBuildOf = ({key, build}: KeptBuild): TestedBuild => ({...build, key});
 
 export const keyOfBuild = (build: BuildFiles): string => hashOfBuild(build).slice(0, 12);
 
@@ -52,14 +54,27 @@ export function filesOfCopy(folder: string): BuildFiles | undefined {
 const sizeOf = (folder: string): number =>
   existsSync(folder) ? namesIn(folder).reduce((sum, name) => sum + statSync(join(folder, name)).size, 0) : 0;
 
-/** Makes it the newest build of the state, and drops the oldest ones. Throws InputError. */
-export function keepInState(state: string, files: BuildFiles, build: BuildName, night: string): void {
-  if (sha256Of(files.file) !== build.sha256)
-    throw new InputError(`${files.file} was replaced during the campaign, so the state does not keep it`);
-  const key = keyOfBuild(files);
+/**
+ * Makes it the newest build of the state, and drops the oldest ones. Its name is stored even if its files cannot be, or
+ * the next night would look like a first one, and pass. Throws InputError.
+ */
+export function keepInState(state: string, files: BuildFiles | undefined, build: TestedBuild, night: string): void {
+  const isReplaced = files !== undefined && sha256Of(files.file) !== build.sha256;
+  const key = build.key ?? (files === undefined ? undefined : keyOfBuild(files));
+  if (key === undefined) return;
+  try {
+    if (isReplaced)
+      throw new InputError(`${files.file} was replaced during the campaign, so the state does not keep it`);
+    if (files !== undefined) copyBuild(files, folderOfBuild(state, key));
+  } finally {
+    listBuild(state, {key, build: BUILD_NAME.parse(build), night});
+  }
+}
+
+function listBuild(state: string, tonight: KeptBuild): void {
+  const {key} = tonight;
   const before = readKeptBuilds(state);
-  copyBuild(files, folderOfBuild(state, key));
-  const newest = before[0]?.key === key ? before[0] : {key, build, night};
+  const newest = before[0]?.key === key ? before[0] : tonight;
   let bytes = 0;
   const builds = [newest, ...before.filter((one) => one.key !== key)].filter((one, at) => {
     bytes += sizeOf(folderOfBuild(state, one.key));

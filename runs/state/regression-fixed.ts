@@ -10,9 +10,9 @@ import {decodeRunRecord} from '../../history/record-text.ts';
 import type {BuildName} from '../baseline/change/change.ts';
 import {compareFailure} from '../baseline/runs/compare-failure.ts';
 import type {Baseline} from '../baseline/runs/paired-runs.ts';
-import type {EarlierBuild} from '../comparison/find-age.ts';
 import type {JobResult} from '../jobs/job-result.ts';
 import type {CampaignSpec} from '../spec.ts';
+import type {EarlierBuild} from '../trials/try-builds.ts';
 
 interface Reproduction {
   /** Its runs with the recorded seed, in this campaign. */

@@ -11,6 +11,7 @@ import {REPLAYS_FOLDER} from '../causes/found.ts';
 import {printedNameOf} from '../causes/names.ts';
 import type {LocalFiles} from '../local-files.ts';
 import type {CampaignSpec} from '../spec.ts';
+import {TrialTable} from '../trials/table.ts';
 import {executesAny} from './executed-functions.ts';
 import {buildsSince} from './regression-fixed.ts';
 import type {ReplayTask} from './replay.ts';
@@ -20,6 +21,7 @@ interface Campaign {
   readonly out: string;
   readonly state: State;
   readonly spec: CampaignSpec;
+  readonly stateFolder?: string | undefined;
   readonly local?: LocalFiles | undefined;
 }
 
@@ -39,13 +41,15 @@ export function sparedCauses({state, spec}: Pick<Campaign, 'state' | 'spec'>): E
   const isSettled = ({name}: EarlierCause): boolean =>
     Object.hasOwn(last.causes, name) || last.resolved.includes(name) || last.spared?.includes(name) === true;
   // Its explanation and its comparison begin with the run of a replay.
+  const table = new TrialTable(state, spec);
   const needsRun = (cause: EarlierCause): boolean => {
-    const {explanation, regression, isUndated, symptomOf, publicBug} = cause;
+    const {name, explanation, symptomOf, publicBug} = cause;
+    const {verdict} = table.ageOf([name]) ?? {};
     const isTold = storedSeverityOf(cause) === 'minor' || (symptomOf ?? publicBug) !== undefined;
-    const matters = regression !== undefined || !isTold;
+    const matters = verdict === 'regression' || !isTold;
     return (
-      isUndated === true ||
-      (regression !== undefined && change !== 'none') ||
+      verdict === 'undecided' ||
+      (verdict === 'regression' && change !== 'none') ||
       (matters && (explanation === undefined || canContinue(explanation, spec)))
     );
   };
@@ -56,25 +60,33 @@ export function sparedCauses({state, spec}: Pick<Campaign, 'state' | 'spec'>): E
 }
 
 /**
- * Those that a night reports even if no run has them. A regression stands until its reproduction passes, or for ever without one. If only
- * regressions fail the job, so do all others, which completes the list.
+ * Those that a night reports even if no run has them. A regression stands until its reproduction passes, or for ever without one, and
+ * a cause that may be one until it is tried. If only regressions fail the job, so do all others, which completes the list.
  */
 export function standingCauses({state, spec, failOn}: Pick<Campaign, 'state' | 'spec'> & FailRules): EarlierCause[] {
   const spared = sparedCauses({state, spec});
   const nights = nightsBefore(state, spec.id);
-  const stands = ({regression, small}: EarlierCause): boolean =>
-    spec.past !== undefined && (regression !== undefined || (small !== undefined && failOn === 'regression'));
+  const table = new TrialTable(state, spec);
+  const stands = ({name, small}: EarlierCause): boolean => {
+    const age = table.ageOf([name]);
+    const mayBeRegression = age?.verdict === 'regression' || (age?.verdict === 'undecided' && !age.isTried);
+    return spec.past !== undefined && (mayBeRegression || (small !== undefined && failOn === 'regression'));
+  };
   return state.causes.filter((one) => isOpen(pastOf(namesOf(one), nights)) && (spared.includes(one) || stands(one)));
 }
 
 /** Shards divide them. The worst come first, then open causes, and of those, the ones for which the last nights had no time. */
-export function replayTasks({out, state, spec, local}: Campaign): ReplayTask[] {
+export function replayTasks({out, state, stateFolder = '', spec, local}: Campaign): ReplayTask[] {
   if (local === undefined) return [];
   const nights = nightsBefore(state, spec.id);
   const spared = sparedCauses({state, spec});
+  const table = new TrialTable(state, spec);
   const tasks = state.causes.flatMap((cause): ReplayTask[] => {
-    const {name, formerNames, check, small, cure, regression} = cause;
+    const {name, formerNames, check, small, cure} = cause;
     if (small === undefined || spared.includes(cause)) return [];
+    const secret = spec.secrecy?.secret;
+    if (small.encrypted !== undefined && secret === undefined) return [];
+    const encrypted = small.encrypted && secret && {encrypted: {path: join(stateFolder, small.encrypted), secret}};
     const isResolved = pastOf([name, ...formerNames], nights)?.resolvedOn !== undefined;
     const folder = join(out, REPLAYS_FOLDER, printedNameOf(name));
     const bugs = cure?.kind === 'fixes' ? cure.ids : [];
@@ -82,9 +94,10 @@ export function replayTasks({out, state, spec, local}: Campaign): ReplayTask[] {
     const inNights = rateIn(nights, name);
     const quietNightCount = nights.length - nights.findLastIndex(({causes}) => Object.hasOwn(causes, name));
     const past = {bugs, lacksDefect, inNights, quietNightCount, isResolved};
-    const ofRegression = regression && {
+    const age = table.ageOf([name]);
+    const ofRegression = age?.verdict === 'regression' && {
       isRegression: true,
-      brokenBuilds: buildsSince(regression.without, local.earlier ?? []),
+      brokenBuilds: buildsSince(age.regression.without, local.earlier ?? []),
     };
     return [
       {
@@ -97,6 +110,7 @@ export function replayTasks({out, state, spec, local}: Campaign): ReplayTask[] {
         local,
         folder,
         ...past,
+        ...encrypted,
         ...ofRegression,
       },
     ];

@@ -43,13 +43,14 @@ import {minorOf} from '../../server-core/release/release.ts';
 import {hasRaceDetector} from '../../sim/linux/executable/go-build.ts';
 import type {SmallCase, Trials} from '../causes/found.ts';
 import {shortNameOf} from '../causes/names.ts';
-import type {EarlierBuild} from '../comparison/find-age.ts';
 import type {RunJob} from '../jobs/job.ts';
 import type {JobResult} from '../jobs/job-result.ts';
 import {runJob} from '../jobs/run-job.ts';
 import type {LocalFiles} from '../local-files.ts';
 import {runJobOf} from '../local-files.ts';
+import type {EncryptedRecord} from '../secrecy/encrypted-record.ts';
 import {type CampaignSpec, SEARCH} from '../spec.ts';
+import type {EarlierBuild} from '../trials/try-builds.ts';
 import {packFunctions} from './executed-functions.ts';
 import {isFixedTonight} from './regression-fixed.ts';
 
@@ -62,6 +63,8 @@ export interface ReplayTask {
   /** Tonight's campaign. Only its own cases run, whatever file a state names. */
   readonly spec: CampaignSpec;
   readonly local: LocalFiles;
+  /** Of a withheld cause. */
+  readonly encrypted?: EncryptedRecord | undefined;
   /** For the record of a run that fails. */
   readonly folder: string;
   /** The known bugs that are its cause. */
@@ -81,7 +84,7 @@ export interface ReplayTask {
   readonly secondsMax?: number | undefined;
 }
 
-export type Replayed = ReplayResult & {readonly trials?: Trials; readonly executed?: string};
+export type Replayed = ReplayResult & {readonly trials?: Trials; readonly executed?: string | undefined};
 
 type ReplayResult =
   | {readonly result: 'passes'}

@@ -1,4 +1,4 @@
-// runs/state/state.ts: what lasts from night to night (--state): the causes with their small cases, and what each night found.
+// runs/state/state.ts: what lasts from night to night (--state): the causes with their reproductions and trials, the builds, and what each night found.
 // Guarantee: state.json is replaced in one step, after the folders that it names are written. A file that cannot be read is never overwritten.
 
 import {existsSync} from 'node:fs';
@@ -11,9 +11,13 @@ import {InputError} from '../../base/input-error.ts';
 import {programInSymptom} from '../../history/findings/same-failure.ts';
 import {SEVERITIES, type Severity} from '../../history/findings/severities.ts';
 import {severityOfCheck} from '../../history/findings/severity.ts';
-import {explanationSchema, nameSchema, regressionSchema, smallCaseSchema} from '../causes/found.ts';
+import {TESTED_BUILD} from '../baseline/change/change.ts';
+import {explanationSchema, nameSchema, smallCaseSchema} from '../causes/found.ts';
+import {trialSchema} from '../trials/trial.ts';
+import {stateOfVersion1} from '../trials/version-1.ts';
+import {readKeptBuilds, testedBuildOf} from './kept-builds.ts';
 
-const FORMAT = {format: 'etcdsim-state', formatVersion: 1} as const;
+const FORMAT = {format: 'etcdsim-state', formatVersion: 2} as const;
 const FILE = 'state.json';
 
 const count = z.int().min(0);
@@ -28,14 +32,10 @@ const earlierCause = z.object({
   /** Both are absent in the states of etcdsim 0.8.0 and earlier. */
   severity: z.enum(SEVERITIES).optional(),
   component: z.string().optional(),
-  /** The cause whose bug it has too. */
+  /** The cause of which this one is a duplicate. */
   symptomOf: nameSchema.optional(),
-  /** Until it is resolved. Accepting only hides it. */
-  regression: regressionSchema.optional(),
-  /** No comparison has shown yet whether it is a regression. */
-  isUndated: z.boolean().optional(),
-  /** Nor has an earlier build made its run. */
-  isUntried: z.boolean().optional(),
+  /** Its rows of the table of trials, the oldest first. Accepting it changes none. */
+  trials: z.array(trialSchema),
   /** See Group. */
   publicBug: z.string().optional(),
   trigger: z.string().optional(),
@@ -89,30 +89,40 @@ const night = z.object({
   experiments: z.object({nextPart: count, hasEnded: z.boolean(), build: z.string()}).optional(),
 });
 
-const state = z.object({causes: z.array(earlierCause), nights: z.array(night)});
+const state = z.object({causes: z.array(earlierCause), builds: z.array(TESTED_BUILD), nights: z.array(night)});
 
 export type EarlierCause = z.infer<typeof earlierCause>;
 export type StoredNight = z.infer<typeof night>;
-/** Nights are in order, the oldest first. */
+/** Builds and nights are in order, the oldest first. */
 export type State = z.infer<typeof state>;
 
-export const NO_STATE: State = {causes: [], nights: []};
+export const NO_STATE: State = {causes: [], builds: [], nights: []};
 
 /** The first night has no folder yet. Throws InputError. */
 export function readState(folder: string): State {
   if (isFolder(folder) === false) throw new InputError(`--state ${folder}: is not a folder`);
   const path = join(folder, FILE);
   if (!existsSync(path)) return NO_STATE;
-  return readVersioned(path, FORMAT, state, 'restore it, or remove it to begin again without earlier campaigns');
+  const migrations = {1: stateOfVersion1(() => readKeptBuilds(folder).map(testedBuildOf))};
+  return readVersioned(
+    path,
+    FORMAT,
+    state,
+    'restore it, or remove it to begin again without earlier campaigns',
+    migrations,
+  );
 }
 
 /** Changes the state as it is now: another campaign can have ended since this one read it. Throws InputError. */
 export function changeState(folder: string, change: (old: State) => State): void {
-  const {causes, nights} = change(readState(folder));
+  const {causes, builds, nights} = change(readState(folder));
   const lines = (items: readonly object[]) => `[\n${items.map((item) => JSON.stringify(item)).join(',\n')}\n]`;
   // A line for each cause and night keeps the differences small if the state is in a repository.
   const head = JSON.stringify(FORMAT).slice(0, -1);
-  writeText(join(folder, FILE), `${head},"causes":${lines(causes)},"nights":${lines(nights)}}\n`);
+  writeText(
+    join(folder, FILE),
+    `${head},"causes":${lines(causes)},"builds":${lines(builds)},"nights":${lines(nights)}}\n`,
+  );
 }
 
 const PATIENCE_MS = 120_000;

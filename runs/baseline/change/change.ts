@@ -46,7 +46,11 @@ export const CHANGE_FIELDS = {
 
 export const BUILD_NAME = z.object({sha256: z.string(), version: z.string(), commit: z.string().optional()});
 
+/** `key`: as the state keeps it. It also tells apart two builds that differ only in their tools or their client. */
+export const TESTED_BUILD = BUILD_NAME.extend({key: z.string().optional()});
+
 export type BuildName = z.infer<typeof BUILD_NAME>;
+export type TestedBuild = z.infer<typeof TESTED_BUILD>;
 export type ChangedLine = Readonly<z.infer<typeof LINE>>;
 export type Change = Readonly<z.infer<z.ZodObject<typeof CHANGE_FIELDS>>>;
 

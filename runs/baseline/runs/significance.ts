@@ -43,6 +43,9 @@ export function nextStep(counts: Counts): 'new' | 'not-new' | 'more' {
   return isClearlyOld(counts) || isHopeless || seedCount >= SEEDS_MAX ? 'not-new' : 'more';
 }
 
+export const verdictOfCounts = (counts: Counts): BaselineComparison['verdict'] =>
+  nextStep(counts) === 'new' ? 'new' : isClearlyOld(counts) ? 'old' : 'undecided';
+
 /** Runs pairs until the answer is clear, or `givesUp`. Giving up can only prevent a verdict, so any rule may do it. */
 export async function compareSeeds(
   nextPair: () => Promise<Pair>,
@@ -63,6 +66,7 @@ export async function compareSeeds(
     }
     if (givesUp(counts)) break;
   }
-  if (nextStep(counts) === 'new') return {verdict: 'new', ...counts, pValue: pValueOf(counts), level: LEVEL};
-  return isClearlyOld(counts) ? {verdict: 'old', ...counts} : {verdict: 'undecided', ...counts, why};
+  const verdict = verdictOfCounts(counts);
+  if (verdict === 'new') return {verdict, ...counts, pValue: pValueOf(counts), level: LEVEL};
+  return {verdict, ...counts, ...(verdict === 'undecided' && {why})};
 }

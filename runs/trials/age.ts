@@ -1,0 +1,90 @@
+// runs/trials/age.ts: what the trials of one bug say in a night: it is a regression, it is old, or that is undecided.
+// Guarantee: a regression stays one until a later row shows its fix. A bug is old only if the horizon, or an older build, has it.
+import {must} from '../../base/assert.ts';
+import type {BaselineComparison, ReportedRegression} from '../../reports/campaign/campaign-report.ts';
+import {BUILD_NAME} from '../baseline/change/change.ts';
+import {comparisonIn, hasRun, presence, presenceIn} from './presence.ts';
+import type {Timeline} from './timeline.ts';
+import {LONG_AGO, REPLAYED, type Trial} from './trial.ts';
+
+export type Age =
+  | {readonly verdict: 'regression'; readonly regression: ReportedRegression; readonly trial: Trial}
+  | {readonly verdict: 'old'}
+  | {
+      readonly verdict: 'undecided';
+      readonly comparison: BaselineComparison | undefined;
+      /** A build that is older than all those with the bug has made its run. */
+      readonly isTried: boolean;
+      /** A build before tonight's has it. */
+      readonly isEarlier: boolean;
+    };
+
+/** What fails after a fix can be another bug with the same name, so the rows before it say nothing about that. */
+export const sinceLastFix = (trials: readonly Trial[]): Trial[] =>
+  trials.slice(trials.findLastIndex((one) => one.reproduction === REPLAYED && presenceIn(one) === 'absent') + 1);
+
+const shows = (wanted: ReturnType<typeof presenceIn>) => (trial: Trial) => presenceIn(trial) === wanted;
+
+const oldestFirst = (trials: readonly Trial[], timeline: Timeline): Trial[] =>
+  trials.toSorted((a, b) => timeline.positionOf(a.build) - timeline.positionOf(b.build));
+
+/** The rows of the first reproduction that a build has passed: the last build without the bug, and the first one with it. */
+function boundsOf(trials: readonly Trial[], timeline: Timeline): [without: Trial, first?: Trial | undefined] | [] {
+  const {reproduction} = trials.find(shows('absent')) ?? {};
+  const own = oldestFirst(
+    trials.filter((one) => one.reproduction === reproduction),
+    timeline,
+  );
+  const {build} = own.findLast(shows('absent')) ?? {};
+  const without = own.filter(shows('absent')).find((one) => one.build === build);
+  if (without === undefined) return [];
+  return [without, own.filter(shows('present')).find((one) => timeline.isBefore(without.build, one.build))];
+}
+
+function regressionIn(without: Trial, first: Trial | undefined, timeline: Timeline): ReportedRegression {
+  const named = (build: string) =>
+    BUILD_NAME.parse(must(timeline.nameOf(build), 'the timeline has the builds of the table'));
+  return {
+    without: named(without.build),
+    first: named(first?.build ?? without.witness ?? timeline.tonight),
+    functions: without.executed ?? [],
+    comparison: comparisonIn(without),
+  };
+}
+
+/** Undefined: it is no regression, and there is no earlier build, or no build is known to have it. */
+export function ageOf(all: readonly Trial[], timeline: Timeline): Age | undefined {
+  const trials = sinceLastFix(all);
+  const [without, first] = boundsOf(trials, timeline);
+  if (without !== undefined)
+    return {verdict: 'regression', regression: regressionIn(without, first, timeline), trial: without};
+  const {horizon, tonight} = timeline;
+  const oldest = oldestFirst(trials, timeline).find(({build}) => presence(trials, build) === 'present');
+  if (horizon === undefined || oldest === undefined) return undefined;
+  if (!timeline.isBefore(horizon, oldest.build)) return {verdict: 'old'};
+  const last = trials.findLast((one) => one.pairs !== undefined && presenceIn(one) === 'unknown');
+  return {
+    verdict: 'undecided',
+    comparison: last && comparisonIn(last),
+    isTried: trials.some((one) => hasRun(one) && timeline.isBefore(one.build, oldest.build)),
+    isEarlier: timeline.isBefore(oldest.build, tonight),
+  };
+}
+
+/**
+ * The rows that a later night needs, so that the table does not grow with the nights: the bounds of a regression, the
+ * oldest build with the bug, and the last trial that an older build has left undecided.
+ */
+export function rowsToKeep(all: readonly Trial[], timeline: Timeline): Trial[] {
+  const trials = sinceLastFix(all);
+  const oldest = oldestFirst(trials, timeline).find(shows('present'));
+  const isOlder = ({build}: Trial): boolean => oldest === undefined || timeline.isBefore(build, oldest.build);
+  const needed = [...boundsOf(trials, timeline), oldest, trials.findLast((one) => hasRun(one) && isOlder(one))];
+  return trials
+    .filter((one) => needed.includes(one))
+    .map(({changed: _, ...one}) => (one.pairs === undefined ? one : {witness: timeline.tonight, ...one}));
+}
+
+/** The builds that these rows name. */
+export const buildsIn = (trials: readonly Trial[]): string[] =>
+  trials.flatMap(({build, witness = LONG_AGO}) => [build, witness]);

@@ -1,0 +1,32 @@
+import {expect, test} from 'vitest';
+import {NEW, OLD, RARE} from '../testing/trials.ts';
+import {ageOf} from './age.ts';
+import {Timeline} from './timeline.ts';
+import {sightingOn} from './trial.ts';
+import {tryBuilds} from './try-builds.ts';
+
+const named = (id) => ({sha256: String(id), version: '3.7.5'});
+
+/** A letter for each build, the newest first: it has the failure (o), lacks it (n), or that stays open (u). */
+async function verdictOf(letters) {
+  const builds = [...letters].map((letter, at) => ({name: named(at), comparison: {o: OLD, n: NEW, u: RARE}[letter]}));
+  const {trials} = await tryBuilds({reproduction: 'run', builds}, async ({comparison}) => ({comparison}));
+  const timeline = new Timeline([], {past: {build: named('tonight'), earlier: builds.map(({name}) => name)}});
+  const {verdict, regression, isEarlier} = ageOf([sightingOn('tonight'), ...trials], timeline);
+  const range = regression && `${regression.without.sha256}..${regression.first.sha256}`;
+  return [verdict, range ?? isEarlier, trials.map(({build}) => build).join('')];
+}
+
+test.each([
+  ['nnn', ['regression', '0..tonight', '0']],
+  ['o', ['old', undefined, '0']],
+  ['oooo', ['old', undefined, '03']],
+  ['oonn', ['regression', '2..1', '0312']],
+  ['ooon', ['regression', '3..2', '0312']],
+  ['uun', ['regression', '2..tonight', '021']],
+  ['uo', ['old', undefined, '01']],
+  ['u', ['undecided', false, '0']],
+  ['ou', ['undecided', true, '01']],
+])('the builds %s', async (letters, expected) => {
+  expect(await verdictOf(letters)).toEqual(expected);
+});
