@@ -75,7 +75,9 @@ test('without arguments, every listed stage runs, and everything is installed on
   expect([status, outcomes]).toEqual([0, PASSED]);
   const installed = calls.flatMap((call) => /^install-(\S+)/.exec(call)?.[1] ?? []);
   expect(installed.sort()).toEqual([...INSTALLERS].sort());
-  expect(calls.indexOf('npm run tool -- newcomer')).toBeGreaterThan(calls.lastIndexOf(LONG_TESTS));
+  // The stage `nights` runs beside it, so only the six stages before that have a fixed order.
+  const before = calls.slice(0, calls.indexOf('npm run tool -- newcomer'));
+  expect(before.filter((call) => call === LONG_TESTS).length).toBeGreaterThanOrEqual(6);
 });
 
 test('the first command that fails ends its stage, the other stages go on, and the end names each failure', () => {
@@ -101,6 +103,7 @@ test('a failed installation fails the stages that need it, and no others', () =>
 
 test.each([
   ['quick', ['npm test']],
+  ['slow', ['npm exec --no -- vitest run --project slow --maxWorkers 2']],
   ['commands', [LONG_TESTS]],
   ['old-etcd', ['install-etcd 3.3.25 3.4.23 3.5.16', LONG_TESTS]],
   ['newcomer', ['install-etcd 3.3.25', 'install-npm', 'npm run tool -- newcomer']],
