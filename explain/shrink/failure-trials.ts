@@ -17,6 +17,7 @@ import type {Difference} from '../cause/repeatable.ts';
 import {without} from '../cause/repeatable.ts';
 import {isBroken} from '../repeat/broken-runs.ts';
 import {runExperiment} from '../repeat/experiments.ts';
+import {isSameStack} from '../story/go-stack.ts';
 
 const SLOW_DISK_SEEDS = 12;
 
@@ -38,6 +39,9 @@ export const sameFinding = (like: Finding, {findings}: Found): Finding | undefin
   findingLike(like, {
     findings: findings.filter(({check, rule}) => check === like.check && (rule === like.rule || !needsSameRule(like))),
   });
+
+const hasSameCrash = (like: Finding, one: Finding): boolean =>
+  checkNamed(like.check).harm !== 'exit' || isSameStack(like.stack, one.stack);
 
 /** A release without the cause, and without the other known bugs. */
 function onFixedRelease({cure}: Diagnosis, plan: Plan): Difference {
@@ -90,7 +94,9 @@ export class FailureTrials {
   failedRun(plan: Plan, record: RunRecord): FailedRun | undefined {
     const {original} = this;
     // No experiment can show the cause of a new failure, so its signature must stay the same.
-    const same = violationsIn(record).filter((one) => !this.isUnexplained || this.hasSameSignature(one));
+    const same = violationsIn(record).filter(
+      (one) => hasSameCrash(original.finding, one) && (!this.isUnexplained || this.hasSameSignature(one)),
+    );
     // Harm that was added can show in any check of wrong data. Only the first finding must stay the same.
     const isAdded = original.plan.continues === true && original.kept !== undefined && isHidden(original.kept);
     const finding = (isAdded ? findingLike : sameFinding)(original.finding, {findings: same});

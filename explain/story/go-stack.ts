@@ -1,5 +1,6 @@
 // explain/story/go-stack.ts: Go stacks for a story: read from the text of a panic, and cut to what a reader needs.
 import {inPackages, LOGGERS} from '../../base/go-packages.ts';
+import {plainFunctionName} from '../../history/findings/crash-site.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {StoryEvent, StoryFrame} from '../../reports/story/story.ts';
 import {shortName} from '../../sim/linux/executable/go-table.ts';
@@ -42,3 +43,16 @@ export function shownFrames(frames: readonly StoryFrame[], changed: readonly str
 
 export const withShownFrames = (events: readonly StoryEvent[], changed: readonly string[] = []): StoryEvent[] =>
   events.map(({stack, ...event}) => ({...event, ...(stack && {stack: shownFrames(stack, changed)})}));
+
+/** Further out, the frames depend on settings and on the way in, such as authentication or a proxy. */
+const TELLING_FRAMES = 3;
+
+/** Two crashes in one function can be different bugs if other callers or other RPCs have led there. */
+export function isSameStack(one = '', other = ''): boolean {
+  const outline = (stack: string): string => {
+    const [crashed = ''] = stack.split(/\n\n(?=goroutine )/).filter((part) => framesIn(part).length > 0);
+    const names = shownFrames(framesIn(crashed).filter(isOfEtcd), []).map(({name}) => plainFunctionName(name));
+    return [...names.slice(0, TELLING_FRAMES), /\._\w+_Handler/.exec(crashed)?.[0]].join();
+  };
+  return outline(one) === outline(other);
+}
