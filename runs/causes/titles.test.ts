@@ -22,8 +22,12 @@ test.each([
   expect(titleOf(finding, 'a.case.ts', title)).toBe(title);
 });
 
-test('titles that differ only where a line cuts them end with the names', () => {
-  const causes = ['a', 'b'].map((name) => ({name, title: `${'word '.repeat(30)}${name}`}));
-  const titles = withDistinctTitles([...causes, {name: 'c', title: 'Other'}]).map(({title}) => title.slice(-9));
-  expect(titles).toEqual(['word… (a)', 'word… (b)', 'Other']);
+test('equal titles end with their names, and none is cut for that', () => {
+  const long = 'word '.repeat(30);
+  const causes = [
+    {name: 'a', title: long},
+    {name: 'b', title: long},
+    {name: 'c', title: `${long}c`},
+  ];
+  expect(withDistinctTitles(causes).map(({title}) => title)).toEqual([`${long} (a)`, `${long} (b)`, `${long}c`]);
 });

@@ -47,12 +47,10 @@ export function titleOf(finding: Identity, scenario: string, told?: string): str
   return withFact(withProgram(title, program), fact);
 }
 
-/** A reader must see why causes whose titles begin alike are not one, so each of these titles ends with its name. */
+/** A reader must see that causes with the same title are not one, so each of these titles ends with its name. */
 export function withDistinctTitles(causes: readonly ReportedCause[]): ReportedCause[] {
-  const shown = causes.map(({title}) => clipped(title, TITLE_LENGTH_MAX));
-  return causes.map((cause, at) => {
-    if (!shown.some((title, other) => other !== at && title === shown[at])) return cause;
-    const end = ` (${nameText(cause)})`;
-    return {...cause, title: `${clipped(cause.title, TITLE_LENGTH_MAX - end.length)}${end}`};
-  });
+  const byTitle = Map.groupBy(causes, ({title}) => title);
+  return causes.map((cause) =>
+    byTitle.get(cause.title)?.length === 1 ? cause : {...cause, title: `${cause.title} (${nameText(cause)})`},
+  );
 }
