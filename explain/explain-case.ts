@@ -36,6 +36,7 @@ import {without} from './cause/repeatable.ts';
 import {withPlaces} from './fix/moved-places.ts';
 import {Budget, explanationEvents} from './repeat/budget.ts';
 import {withCommit} from './repeat/code-commit.ts';
+import {campaignLinks} from './repeat/run-folder.ts';
 import {shrinkCode} from './shrink/shrink-code.ts';
 import type {CaseShrinkLimits} from './shrink/shrink-journal.ts';
 import type {SmallCase} from './shrink/small-case.ts';
@@ -127,7 +128,7 @@ export async function explainCase(
     page,
     await renderStoryPage(story, {
       replay,
-      places,
+      places: [...places, ...campaignLinks(folder)],
       trace: traceLine({program, record: runPath}),
       ...commands,
       logs: shown,

@@ -44,7 +44,7 @@ import {Budget, explanationEvents} from './repeat/budget.ts';
 import {withCommit} from './repeat/code-commit.ts';
 import {loggingTo, type MemberLogs, writeMemberLogs} from './repeat/member-logs.ts';
 import type {FolderChoice} from './repeat/run-folder.ts';
-import {claimFolder, runFolder} from './repeat/run-folder.ts';
+import {campaignLinks, claimFolder, runFolder} from './repeat/run-folder.ts';
 import {recordedSteps} from './repeat/run-steps.ts';
 
 /** About the longest that an explanation takes on an idle machine. It limits no search, only whether one begins. */
@@ -128,6 +128,7 @@ async function explainPlanRun(
       const places = [
         {label: reproductionTitle(story.small.isUnfinished).toLowerCase(), href: SMALL_FILE},
         {label: 'original run', href: RUN_PAGE_FILE},
+        ...campaignLinks(folder),
       ];
       const commands = binaryCommandsFor(small, {program, record});
       const {paths: logs, shown} = saveLogs(parts, folder);

@@ -59,7 +59,7 @@ describe.skipIf(build === undefined)('a failure through a proxy', () => {
     const run = failed(through, [watch({key: 'a', watch_id: 7}), WAIT]);
     expect(await isOfMember(run)).toBeUndefined();
     const {story, small} = await explained(run);
-    expect(story.title).toBe('grpc-proxy sent a response that no client can use');
+    expect(story.title).toBe('grpc-proxy sent a malformed or unsolicited response');
     expect(small.plan.through).toEqual({program: 'grpc-proxy'});
     expect(story.picture.lanes.map(({name}) => name)).toContain('grpc-proxy');
     expect(story.actions.filter((line) => line.includes('Watch/Watch {'))).toEqual([

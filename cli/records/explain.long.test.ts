@@ -46,7 +46,7 @@ test.runIf(isFullSweep)('two failed runs with one cause are one group in all out
   const xml = readFileSync(join(cwd, 'j.xml'), 'utf8');
   expect(xml.match(/<failure /g)).toHaveLength(1);
   expect(xml).toMatch(/name="reads and writes are consistent"[\s\S]*FAILED {2}[\s\S]*--seed 12 [\s\S]*--seed 13 /);
-  expect(xml).toContain(' message="FOUND  A read returned old data');
+  expect(xml).toContain(' message="FOUND  A read returned stale data');
   const page = readFileSync(join(cwd, 'many/campaign.html'), 'utf8');
   expect(page).toContain('Deliberate defect: stale-read');
   expect(page).toMatch(/"codeVersion":"\d+\.\d+\.\d+/);

@@ -23,12 +23,15 @@ export interface Needed {
   readonly steps: boolean;
 }
 
+export const flagWords = (flags: Needed['flags']): string[] =>
+  Object.entries(flags).map(([name, value]) => `--${name.replace(/^[\d.]+:/, '')}=${value}`);
+
 /**
  * Follows the title of a failure: ' with --snapshot-count=10', ' in an upgrade from 3.5.19 to 3.6.14 if a member joined as a learner'; '' if it needs
  * nothing particular.
  */
 export function needsText(record: RunRecord, {flags, steps}: Needed, title: {readonly namesReleases: boolean}): string {
-  const given = Object.entries(flags).map(([name, value]) => `--${name.replace(/^[\d.]+:/, '')}=${value}`);
+  const given = flagWords(flags);
   const withFlags = given.length === 0 ? '' : ` with ${listed(given)}`;
   const releases = new Set(record.timeline.flatMap((event) => (event.kind === 'start' ? [event.release ?? ''] : [])));
   if (releases.size < 2 || !steps) return withFlags;

@@ -3,7 +3,7 @@ import {existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs
 import {tmpdir} from 'node:os';
 import {basename, join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
-import {claimFolder, releaseFolder, runFolder, withOwnPlanFile} from './run-folder.ts';
+import {campaignLinks, claimFolder, releaseFolder, runFolder, withOwnPlanFile} from './run-folder.ts';
 
 const RUN = {scenario: 'a/case.yaml', seed: 1, plan: {a: 1, b: 2}, digest: '01', verdict: 'ok', findings: []} as const;
 
@@ -62,4 +62,12 @@ test('a guided run names the record in the folder that it got', () => {
   expect(withOwnPlanFile([{path: 'plan:o/s-1/run.json', value: 1}], 'o/s-1', 'o/s-1-ab')).toEqual([
     {path: 'plan:o/s-1-ab/run.json', value: 1},
   ]);
+});
+
+test('only the page of a cause in a campaign links to one', () => {
+  const {out} = newOut();
+  const folder = join(out, 'causes', 'a');
+  expect(campaignLinks(folder)).toEqual([]);
+  writeFileSync(join(out, 'campaign.json'), '{}');
+  expect(campaignLinks(folder)).toEqual([{label: 'campaign', href: '../../index.html'}]);
 });

@@ -6,7 +6,7 @@ import {basename, join, normalize} from 'node:path';
 import {isCasePath} from '../../base/case-path.ts';
 import {fingerprintOf} from '../../base/host/fingerprint.ts';
 import {makeFolder} from '../../base/host/write-file.ts';
-import {ERROR_FILE, RECORD_FILE, RUN_PAGE_FILE, SMALL_FILE} from '../../base/run-files.ts';
+import {CAMPAIGN_FILE, ERROR_FILE, RECORD_FILE, RUN_PAGE_FILE, SMALL_FILE} from '../../base/run-files.ts';
 import type {PlanOverride} from '../../history/overrides.ts';
 import {binariesIn, planFileOverride} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
@@ -138,3 +138,7 @@ export function withOwnPlanFile(overrides: readonly PlanOverride[], wanted: stri
   const pathIn = (place: string) => planFileOverride(join(place, RECORD_FILE), undefined).path;
   return overrides.map((one) => (one.path === pathIn(wanted) ? {...one, path: pathIn(folder)} : one));
 }
+
+/** For a page in this folder: the link to its campaign, if it belongs to one. */
+export const campaignLinks = (folder: string): {readonly label: string; readonly href: string}[] =>
+  existsSync(join(folder, '../..', CAMPAIGN_FILE)) ? [{label: 'campaign', href: '../../index.html'}] : [];

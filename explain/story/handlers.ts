@@ -32,6 +32,9 @@ const BY_FINDING: Readonly<Record<string, string>> = {
   'package-write-repeated': 'leasing.leasingKV.Put',
 };
 
+/** The gateway's own handlers are generated. This function sets up how they pass a request on. */
+const GATEWAY = 'embed.serveCtx.registerGateway';
+
 /** The Go packages that serve an RPC for this component, the best first, and the name of the method there. */
 function candidatesFor(finding: Finding, rpc: string): {readonly prefixes: readonly string[]; readonly method: string} {
   const method = rpc.replace(/^.*\//, '');
@@ -44,7 +47,8 @@ function candidatesFor(finding: Finding, rpc: string): {readonly prefixes: reado
 }
 
 /** The most exact first. Each gets the name of a function without Go's punctuation. */
-function matchers(finding: Finding, rpc: string | undefined): ((name: string) => boolean)[] {
+function matchers(finding: Finding, rpc: string | undefined, isOfGateway: boolean): ((name: string) => boolean)[] {
+  if (isOfGateway) return [(name) => name === GATEWAY];
   const exact = [finding.detail, BY_FINDING[finding.rule], BY_FINDING[finding.check]].filter(Boolean);
   const {prefixes = [], method = ''} = rpc === undefined ? {} : candidatesFor(finding, rpc);
   return [
@@ -54,7 +58,11 @@ function matchers(finding: Finding, rpc: string | undefined): ((name: string) =>
 }
 
 /** Undefined: the members are no binaries, their file is not at hand, or it has no such function. */
-export function handlerOf({record, finding}: Seen, rpc: string | undefined): StoryFrame | undefined {
+export function handlerOf(
+  {record, finding}: Seen,
+  rpc: string | undefined,
+  isOfGateway: boolean,
+): StoryFrame | undefined {
   const builds = Object.entries(buildsIn(record.overrides ?? []) ?? {});
   const [, build] = builds.findLast(([release]) => record.releases.includes(release)) ?? [];
   try {
@@ -63,7 +71,7 @@ export function handlerOf({record, finding}: Seen, rpc: string | undefined): Sto
         .filter(({name}) => !/\.(?:func|gowrap|deferwrap)\d/.test(name))
         .map(({name, address}) => ({table, address, name: plainFunctionName(name)})),
     );
-    const frames = matchers(finding, rpc)
+    const frames = matchers(finding, rpc, isOfGateway)
       .flatMap((matches) => functions.filter(({name}) => matches(name)))
       .flatMap(({table, address}) => table.framesAt(address).slice(-1));
     // Go generates a wrapper for each embedded method, which has no source.

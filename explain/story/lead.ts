@@ -1,67 +1,77 @@
-// explain/story/lead.ts: where a maintainer begins to look: the request that has triggered a failure, and the place in
+// explain/story/lead.ts: where a maintainer begins to look: the request that has failed, and the place in
 // etcd. Both come from the one run that shows the failure, so they need no shrinking.
 
-import {rpcNameOf} from '../../base/rpcs.ts';
-import type {TranscribedCall, Transcript} from '../../cluster/control/members/transcript.ts';
-import {sharedCodec} from '../../cluster/protocol/generator/codec.ts';
-import {describeOperation} from '../../history/findings/describe-operation.ts';
+import type {Transcript} from '../../cluster/control/members/transcript.ts';
+import {TOKEN_OWNER} from '../../history/call-log.ts';
+import {describeOperation, describeOutcome} from '../../history/findings/describe-operation.ts';
 import {describeWatch} from '../../history/findings/describe-watch.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
 import type {Lead, StoryFrame} from '../../reports/story/story.ts';
 import {shortName} from '../../sim/linux/executable/go-table.ts';
 import {plainRequest, requestTypeOf} from '../script/messages.ts';
-import {MessageText} from './actions/message-text.ts';
+import {messageTextOf} from './actions/message-text.ts';
 import {cut} from './causality/phrases.ts';
-import {type Subject, subjectOf} from './causality/subject.ts';
-import {framesIn, hasCrashedIn, isOfEtcd, shownFrames} from './go-stack.ts';
+import {subjectOf} from './causality/subject.ts';
+import {callOfOperation, callOfWatch, failedCall, isPage, rpcOf, rpcOfOperation, type Sent} from './failed-call.ts';
+import {framesIn, isOfEtcd, shownFrames} from './go-stack.ts';
 import {handlerOf} from './handlers.ts';
 import type {Seen} from './seen.ts';
 
 const REQUEST_LENGTH_MAX = 200;
 
-const RPC_OF_OPERATION: Readonly<Record<string, string>> = {
-  range: 'KV/Range',
-  put: 'KV/Put',
-  'delete-range': 'KV/DeleteRange',
-  txn: 'KV/Txn',
-};
-
 interface Trigger {
   readonly rpc: string | undefined;
-  readonly text: string;
+  readonly isOfGateway?: boolean;
+  /** Undefined: only its RPC is known. */
+  readonly text: string | undefined;
 }
 
-/** The stack names its RPC, the finding does, or the call has ended with the error of the finding. */
-function isConcerned({method, failure}: TranscribedCall, finding: Finding): boolean {
-  const rpc = rpcNameOf(method);
-  const {error, detail, expectation} = finding;
-  const isNamed = [finding.rpc, detail, expectation?.split(' ')[0]].includes(rpc);
-  return isNamed || hasCrashedIn(rpc, [finding]) || (error !== undefined && failure?.message.endsWith(error) === true);
+/** The caller and the headers come before the body, which a line may have no room for. */
+function triggerOf({record, steps}: Seen, transcript: Transcript, {exchange, message}: Sent, outcome = ''): Trigger {
+  const texts = messageTextOf(steps, isCasePlan(record.plan) || record.program !== undefined, transcript);
+  const rpc = rpcOf(exchange);
+  const joined = (head: readonly string[], body: string): string =>
+    cut([...head, body].filter(Boolean).join(' '), REQUEST_LENGTH_MAX) + outcome;
+  if (isPage(exchange)) {
+    const {method, path, headers = {}, body = ''} = exchange.request;
+    const lines = Object.entries(headers).map(([name, value]) => `[${texts.header(name, value)}]`);
+    return {rpc, isOfGateway: rpc !== undefined, text: joined([method, path, ...lines], texts.body(body))};
+  }
+  if (message === undefined || rpc === undefined) return {rpc, text: undefined};
+  const {method, token, requiresLeader} = exchange;
+  const head = [
+    rpc,
+    token === undefined ? '' : `[${texts.header('token', token)}]`,
+    requiresLeader ? '[hasleader: true]' : '',
+  ];
+  return {rpc, text: joined(head, texts.of(requestTypeOf(rpc), plainRequest(method, message)))};
 }
 
-function lastCall({record, steps, finding}: Seen, {calls}: Transcript, untilUs: number): Trigger | undefined {
-  const concerned = calls.filter(
-    (one) =>
-      one.requests.some(({atUs}) => atUs <= untilUs) &&
-      sharedCodec().names.includes(rpcNameOf(one.method)) &&
-      isConcerned(one, finding),
-  );
-  // A request that has crashed a process got no answer.
-  const call =
-    concerned.findLast(({responses}) => finding.stack !== undefined && responses.length === 0) ?? concerned.at(-1);
-  const request = call?.requests.findLast(({atUs}) => atUs <= untilUs);
-  if (call === undefined || request === undefined) return undefined;
-  const rpc = rpcNameOf(call.method);
-  const texts = new MessageText(steps, isCasePlan(record.plan) || record.program !== undefined);
-  return {rpc, text: `${rpc} ${texts.of(requestTypeOf(rpc), plainRequest(call.method, request.message))}`};
-}
+/** The history has no headers, but it has the user. */
+const asRecorded = (text: string, user: string | undefined): string =>
+  cut(user === undefined || user === TOKEN_OWNER ? text : `as ${JSON.stringify(user)}, ${text}`, REQUEST_LENGTH_MAX);
 
-function namedByFinding({finding}: Seen, {operations, watch}: Subject): Trigger | undefined {
-  const operation = operations.find(({id}) => id === finding.operations?.[0]) ?? operations.at(-1);
-  if (finding.watch !== undefined && watch !== undefined) return {rpc: 'Watch/Watch', text: describeWatch(watch)};
-  if (operation === undefined || finding.operations === undefined) return undefined;
-  return {rpc: finding.rpc ?? RPC_OF_OPERATION[operation.request.kind], text: describeOperation(operation)};
+function failedRequest(seen: Seen, transcript: Transcript | undefined): Trigger | undefined {
+  const {record, finding} = seen;
+  const watch = record.watches?.find(({id}) => id === finding.watch);
+  if (watch !== undefined) {
+    const sent = transcript && callOfWatch(watch, transcript);
+    if (transcript && sent) return triggerOf(seen, transcript, sent);
+    return {rpc: 'Watch/Watch', text: asRecorded(describeWatch(watch), watch.user)};
+  }
+  const operation = record.operations.find(({id}) => id === finding.operations?.[0]);
+  if (operation !== undefined) {
+    const sent = transcript && callOfOperation(operation, transcript);
+    if (transcript && sent)
+      return triggerOf(seen, transcript, sent, ` -> ${cut(describeOutcome(operation.outcome), REQUEST_LENGTH_MAX)}`);
+    return {
+      rpc: finding.rpc ?? rpcOfOperation(operation),
+      text: asRecorded(describeOperation(operation), operation.user),
+    };
+  }
+  const sent = transcript && failedCall(seen, transcript, subjectOf(seen).call?.method);
+  return transcript && sent && triggerOf(seen, transcript, sent);
 }
 
 /** A module other than etcd's has its version in its path. Go's own files are in its folder, or have no domain with -trimpath. */
@@ -75,12 +85,11 @@ export function ownFramesOf({stack = '', accesses}: Finding): StoryFrame[] {
 }
 
 export function leadOf(seen: Seen, transcript: Transcript | undefined): Lead {
-  const subject = subjectOf(seen);
-  const trigger = namedByFinding(seen, subject) ?? (transcript && lastCall(seen, transcript, subject.untilUs));
+  const {rpc = seen.finding.rpc, isOfGateway = false, text} = failedRequest(seen, transcript) ?? {};
   const stack = ownFramesOf(seen.finding);
-  const handler = stack.length > 0 ? undefined : handlerOf(seen, trigger?.rpc ?? seen.finding.rpc);
+  const handler = stack.length > 0 ? undefined : handlerOf(seen, rpc, isOfGateway);
   return {
-    ...(trigger && {request: cut(trigger.text, REQUEST_LENGTH_MAX)}),
+    ...(text !== undefined && {request: text}),
     ...(stack.length > 0 && {stack}),
     ...(handler && {handler}),
   };

@@ -20,8 +20,18 @@ test.each([
   [{streamed: true}, {count: 3}, 'RangeStream returned a wrong count'],
   [{}, {count: 3}, 'Range returned a wrong count'],
   [{}, {more: true}, 'Range returned a wrong result'],
-  [{revision: 9}, {}, 'Range accepted a wrong request'],
+  [{revision: 9}, {}, 'Range accepted an invalid request'],
 ])('%j answered with %j: %s', (request, response, title) => {
   const findings = checkRun({operations: [read(request, response)]});
   expect(findings.map((finding) => guaranteeOf(finding).title)).toContain(title);
+});
+
+test.each([
+  ['audit-wrong-result', {expectation: 'put: ok', error: 'no'}, 'Put rejected a valid request'],
+  ['audit-wrong-result', {expectation: 'put: key is too long | ok', error: 'no'}, 'Put rejected a valid request'],
+  ['audit-wrong-result', {expectation: 'put: lease not found', error: 'no'}, 'Put failed with a wrong error'],
+  ['audit-wrong-result', {expectation: 'gateway KV/Put: no'}, "The JSON gateway's Put accepted an invalid request"],
+  ['audit-response-late', {}, 'Put timed out in a healthy cluster'],
+])('%s with %j: %s', (rule, fields, title) => {
+  expect(guaranteeOf({check: 'audit', rule, rpc: 'KV/Put', ...fields}).title).toBe(title);
 });

@@ -15,6 +15,7 @@ import {type ActionList, actionList} from './actions/action-list.ts';
 import {appliedTwice} from './causality/applied-twice.ts';
 import {shortened} from './causality/phrases.ts';
 import {subjectOf} from './causality/subject.ts';
+import {conditionsOf} from './conditions.ts';
 import {eventsOf, startFailure} from './events.ts';
 import {lastLinesOf} from './last-lines.ts';
 import {leadOf} from './lead.ts';
@@ -54,6 +55,8 @@ export function storyOf(found: Seen, {originalRun, command, title: given, needed
   const broken = failedStart === undefined ? brokenGuarantee(found) : {...headline(failedStart), ...UPGRADE};
   const {title, emphasis} = given ?? broken;
   const {rule, source} = broken;
+  const isMinimal = rest.small.trials > 0 && rest.small.isUnfinished !== true;
+  const conditions = conditionsOf(record.timeline, subjectOf(found).untilUs, needed, isMinimal);
   const {scenario, seed, releases, codeVersion, digest} = originalRun;
   return {
     ...rest,
@@ -63,7 +66,7 @@ export function storyOf(found: Seen, {originalRun, command, title: given, needed
     run: {scenario, seed, releases, command, codeVersion, digest},
     severity: severityOf(found.finding),
     component: componentOf(found.finding),
-    lead: leadOf(found, transcript),
+    lead: {...leadOf(found, transcript), ...(conditions !== undefined && {conditions})},
     events,
     ...(actions && {actions: actions.lines, timedActions: actions.timed, small: counted(rest.small, actions)}),
     lastLines: lastLinesOf(found),

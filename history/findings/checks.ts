@@ -39,7 +39,7 @@ const CHECKS = {
   },
   'sequential-outcomes': {
     ...NO_GUARANTEE,
-    title: 'Two overlapping actions act *as in neither of their orders*',
+    title: 'Two concurrent actions have an outcome that *no sequential order* gives',
     guarantee: 'an operation takes effect at one moment between its call and its response',
     source: 'etcd API guarantees',
     isBroad: true,

@@ -9,14 +9,17 @@ const PAIRS_SHOWN_MAX = 4;
 
 /** As `put a=1 -> revision 7`. */
 export function describeOperation({request, outcome}: Operation): string {
-  const what = `${request.serializable === true ? 'serializable ' : ''}${describeRequest(request)}`;
+  return `${request.serializable === true ? 'serializable ' : ''}${describeRequest(request)} -> ${describeOutcome(outcome)}`;
+}
+
+export function describeOutcome(outcome: Operation['outcome']): string {
   switch (outcome.kind) {
     case 'ok':
-      return `${what} -> ${describeResponse(outcome.response)} at revision ${outcome.response.revision}`;
+      return `${describeResponse(outcome.response)} at revision ${outcome.response.revision}`;
     case 'error':
-      return `${what} -> ${outcome.error}`;
+      return outcome.error;
     case 'open':
-      return `${what} -> no response`;
+      return 'no response';
   }
 }
 

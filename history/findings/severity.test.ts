@@ -11,7 +11,9 @@ test.each([
   ['refused-caller-answered', {}, 'security'],
   ['access-without-permission', {program: 'grpc-proxy'}, 'security'],
   ['audit-wrong-result', {expectation: 'snapshot-permission: permission denied'}, 'security'],
-  ['audit-wrong-result', {expectation: 'snapshot-permission: permission denied', error: 'EOF'}, 'data'],
+  ['audit-wrong-result', {expectation: 'snapshot-permission: permission denied', error: 'EOF'}, 'availability'],
+  ['audit-wrong-result', {expectation: 'put: ok', error: 'etcdserver: user name is empty'}, 'availability'],
+  ['audit-wrong-result', {expectation: 'put: requested lease not found'}, 'data'],
   ['request-not-rejected', {error: DENIED}, 'security'],
   ['request-not-rejected', {error: 'etcdserver: requested lease not found'}, 'data'],
   ['write-lost-at-end', {}, 'data'],
@@ -49,4 +51,10 @@ test.each([
 ])('a crash %s', (_, stack, severity) => {
   const exit = finding('member-exited', {member: 'm1', release: '3.7.5', error: 'x', stack});
   expect(severityOf(identityOf(exit))).toBe(severity);
+});
+
+test('a refused request is not about data', () => {
+  const refusals = Object.keys(RULES).filter((rule) => /(?<!not-|candidate-)rejected|denied/.test(rule));
+  expect(refusals.length).toBeGreaterThan(10);
+  expect(refusals.filter((rule) => severityOf({rule, check: RULES[rule].check, message: ''}) === 'data')).toEqual([]);
 });

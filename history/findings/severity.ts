@@ -60,7 +60,15 @@ const TABLE: Readonly<Record<Severity, Row>> = {
       'audit-stream-ended',
       'audit-members-late',
       'audit-step-failed',
+      'audit-header-ignored',
       'right-request-rejected',
+      'read-rejected-as-future',
+      'read-rejected-as-compacted',
+      'no-space-without-put',
+      'compact-rejected-as-future',
+      'compact-rejected-as-compacted',
+      'watch-compacted-needlessly',
+      'watch-compacted-without-compaction',
       'request-wrongly-rejected',
       'rejected-despite-space',
       'watch-never-created',
@@ -97,6 +105,9 @@ function lacksRefusal({rule, message, error, expectation = '', reason = ''}: Ran
   return (rule === 'response-differs' && REFUSAL.test(reason)) || (rule === 'case-failed' && REFUSAL.test(message));
 }
 
+/** With an error, these rules are about an exit or a refused request, and no data is wrong. */
+const FAILS_WITH_ERROR: readonly RuleName[] = ['case-failed', 'audit-wrong-result'];
+
 /** For a cause of which only the check is known. */
 export const severityOfCheck = (check: string): Severity =>
   SEVERITIES.find((one) => TABLE[one].checks.some((name) => name === check)) ?? BY_HARM[checkNamed(check).harm];
@@ -107,7 +118,7 @@ export function severityOf(finding: Ranked): Severity {
   if (ofRule === 'security' || lacksRefusal(finding)) return 'security';
   if (BEST_EFFORT.includes(componentOf(finding)) || isWarning(finding)) return 'minor';
   if (finding.needsNoCertificate === true) return 'security';
-  if (finding.rule === 'case-failed' && finding.error !== undefined) return 'availability';
+  if (FAILS_WITH_ERROR.includes(finding.rule) && finding.error !== undefined) return 'availability';
   return ofRule ?? severityOfCheck(finding.check);
 }
 

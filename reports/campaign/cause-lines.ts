@@ -49,12 +49,14 @@ function entriesOf(causes: readonly ReportedCause[], report: CampaignReport, fol
   return causes.map((cause, at) => {
     const head = `  ${statusWord(cause, report)}`.padEnd(indent.length) + cause.severity.padEnd(severityWidth);
     const name = nameText(cause);
-    const isNamed = cause.status === 'resolved' || `${cause.title} ${labelText(cause)} ${cause.command}`.includes(name);
+    const isNamed =
+      cause.status === 'resolved' ||
+      `${clipped(cause.title, titleWidth)} ${labelText(cause)} ${cause.command}`.includes(name);
     const whole = dotted(isNamed ? '' : `Name: ${name}`, notesText(cause));
     // They are always shown, and an experiment can quote a huge request.
     const notes = cause.regression === undefined ? whole : clipped(whole, NOTES_LENGTH_MAX);
     const hasPlace = (cause.stack ?? cause.handler) !== undefined;
-    const lead = [hasPlace ? `In ${whereText(cause)}` : '', requestText(cause)].filter(Boolean);
+    const lead = [hasPlace ? `In ${whereText(cause)}` : '', requestText(cause), cause.conditions].filter(Boolean);
     return {
       title: `${head}${clipped(cause.title, titleWidth).padEnd(titleWidth)}${rateText(cause, report).padStart(rateWidth)}`,
       facts: [

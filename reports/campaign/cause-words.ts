@@ -166,6 +166,7 @@ const leadText = (cause: ReportedCause): string =>
     regressionText(cause),
     cause.component && `In ${whereText(cause)}`,
     requestText(cause),
+    cause.conditions,
   );
 
 /** All that is known about a cause, for outputs that cannot fold. */

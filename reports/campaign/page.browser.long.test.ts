@@ -19,9 +19,9 @@ const CUT = `(() => {
 })()`;
 
 inChromium((browser) => {
-  const show = async (report, width = 1280) => {
+  const show = async (report, width = 1280, name = 'campaign') => {
     await browser.page.setViewportSize({width, height: 900});
-    await browser.open('campaign', await renderCampaignPage(report));
+    await browser.open(name, await renderCampaignPage(report));
   };
   const texts = (selector) => browser.page.locator(selector).allTextContents();
   const unfold = () =>
@@ -125,6 +125,28 @@ inChromium((browser) => {
     expect(await shown.count()).toBe(3);
     await browser.page.getByLabel('Filter by text').fill('snapshot FILE');
     expect(await shown.locator('h3').allTextContents()).toEqual([causes[1].title]);
+  });
+
+  test('the filter ignores commands and survives Back, and the causes can be sorted', async () => {
+    const causes = TEN_CAUSES.causes.map((one, at) => ({
+      ...one,
+      command: 'etcdsim replay folded',
+      severity: at === 9 ? 'data' : 'minor',
+      status: at === 9 ? 'open' : 'new',
+    }));
+    await show({...TEN_CAUSES, causes}, 1280);
+    const {page} = browser;
+    const titles = () => page.locator('.cause:visible h3').allTextContents();
+    expect((await titles())[0]).not.toBe(causes[9].title);
+    await page.getByLabel('Order').selectOption('by severity');
+    expect((await titles())[0]).toBe(causes[9].title);
+    await page.getByLabel('Filter by text').fill('folded');
+    expect(await titles()).toEqual([]);
+    await page.getByLabel('Filter by text').fill('');
+    await page.getByLabel('minor (9)').uncheck();
+    await show(NIGHT, 1280, 'other');
+    await page.goBack();
+    await expect.poll(titles).toEqual([causes[9].title]);
   });
 
   test("users' text stays text, however long it is, and links stay in the folder", async () => {

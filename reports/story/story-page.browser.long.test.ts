@@ -78,6 +78,16 @@ inChromium((browser) => {
     expect(await browser.page.getByText(lastLines.lines[0]).isVisible()).toBe(true);
   });
 
+  test('an action from before the picture keeps the rows of the members, and the hint names only keys that exist', async () => {
+    const fromUs = lostWrite.picture.fromUs - 1;
+    const events = [...lostWrite.events, ...Array(9).fill(lostWrite.events.at(-1))];
+    const timedActions = [{fromUs, toUs: fromUs, kind: 'request'}];
+    await open('early', {...lostWrite, events, actions: ['cluster', 'first'], timedActions});
+    await find('.actions button').click();
+    await expect.poll(() => find('.members tbody').textContent()).toContain('m1not shown before the picture begins');
+    expect(await find('.keys').textContent()).toContain('1–9');
+  });
+
   test('the cursor follows the mouse, and so do the events and the members', async () => {
     await open('mouse', lostWrite);
     const box = await find('.plot').boundingBox();

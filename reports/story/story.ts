@@ -80,7 +80,9 @@ export interface StoryFrame {
 
 /** Where a maintainer begins to look. */
 export interface Lead {
-  /** The request that has triggered the failure. Absent: no single request has. */
+  /** As in 'Needs a stall of 600 ms in f'. Absent: the run has no stall, damaged disk or rare setting. */
+  readonly conditions?: string | undefined;
+  /** The request that has failed, as it was sent. Absent: it is not known, or there is none. */
   readonly request?: string | undefined;
   /** Of the goroutine that has crashed, hangs or was leaked: etcd's own frames, innermost first. */
   readonly stack?: readonly StoryFrame[] | undefined;

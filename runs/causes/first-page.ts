@@ -8,6 +8,7 @@ import {RECORD_FILE} from '../../base/run-files.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
 import {firstStory, observeUntil} from '../../explain/first-story.ts';
 import {withCommit} from '../../explain/repeat/code-commit.ts';
+import {campaignLinks} from '../../explain/repeat/run-folder.ts';
 import {withBlame} from '../../history/findings/component.ts';
 import {encodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
@@ -39,7 +40,7 @@ export async function writeFirstPage(record: RunRecord, options: FirstPageOption
   const story = firstStory(record, withBlame(finding, blamed), observed, repeatLine(record, place));
   if (needsOwnRecord) writeText(place.record, encodeRunRecord(withCommit({...record, ...(blamed && {blamed})})));
   const replay = replayLine(place);
-  const places = [{label: 'record of the run', href: RECORD_FILE}];
+  const places = [{label: 'record of the run', href: RECORD_FILE}, ...campaignLinks(dirname(path))];
   const links = {replay, places, trace: traceLine(place), ...binaryCommandsFor(record, place)};
   writeText(`${stem}.html`, await renderStoryPage(story, links));
   return {

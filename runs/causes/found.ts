@@ -74,6 +74,7 @@ const frame = z.object({name: z.string(), file: z.string(), line: z.int()});
 
 /** See `Lead` of a story. */
 const lead = z.object({
+  conditions: z.string().optional(),
   request: z.string().optional(),
   stack: z.array(frame).readonly().optional(),
   handler: frame.optional(),

@@ -7,9 +7,10 @@ import {readText} from '../../base/host/files.ts';
 import {writeWhole} from '../../base/host/write-file.ts';
 import {UnusableFile} from '../../base/input-error.ts';
 import {parseJson} from '../../base/parse-json.ts';
+import {CAMPAIGN_FILE} from '../../base/run-files.ts';
 import {SPEC_SCHEMA} from '../spec.ts';
 
-export const MANIFEST_FILE = 'campaign.json';
+export const MANIFEST_FILE = CAMPAIGN_FILE;
 const FORMAT = {format: 'etcdsim-campaign', formatVersion: 1} as const;
 
 const SPENT = z.record(z.enum(['all', 'start', 'causes', 'comparisons', 'replays', 'explanations']), z.number());

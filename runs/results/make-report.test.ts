@@ -130,7 +130,7 @@ test('a cause is new, open, resolved, and new again; a night that runs twice cou
   const back = night(state, 7, {replay: 'fails'});
   expect([back.says, back.nights.length]).toEqual(['failed, new 14370', 7]);
   expect(back.causes[0]).toMatchObject({
-    title: 'A read returned old data',
+    title: 'A read returned stale data',
     firstSeen: '2026-12-01',
     knownBug: {ids: ['14370'], fixedIn: '3.4.21'},
     detail: expect.stringContaining('It is back: it was resolved on 5 December'),
@@ -279,7 +279,7 @@ test('the bug with which the model fails is only possibly that of a binary, and 
   const report = night(newFolder(), 1, {
     fails: [STALE],
     diagnosis: UNKNOWN,
-    explanation: {folder: 'causes/stale-read', title: 'A read returned old data', lines: [], bugsOnModel: ['14370']},
+    explanation: {folder: 'causes/stale-read', title: 'A read returned stale data', lines: [], bugsOnModel: ['14370']},
     accept: ['14370'],
   });
   expect(report.says).toBe('failed, new stale-read');

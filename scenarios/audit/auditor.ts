@@ -6,7 +6,6 @@ import type {Env} from '../../base/env/env.ts';
 import type {Fiber, FiberHandle, Waitable} from '../../base/env/fiber.ts';
 import {Deadline, select, sleepUs, until} from '../../base/env/fiber.ts';
 import type {Random} from '../../base/random.ts';
-import {rpcNameOf} from '../../base/rpcs.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import {type AvoidedTraffic, maySend} from '../../cluster/clients/traffic/workloads/known-defects.ts';
 import {untilMet} from '../../cluster/control/members/expectations.ts';
@@ -36,6 +35,7 @@ import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
 import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';
 import {ERR_USER_EMPTY} from '../../server-core/rpctypes/errors.ts';
 import type {ServerConfigInput} from '../../server-core/server/config.ts';
+import {Answers} from './answers.ts';
 import {
   type Expected,
   expectBetween,
@@ -47,6 +47,7 @@ import {
   wrongResult,
 } from './expect.ts';
 import type {Parts} from './parts.ts';
+import {grpcCall} from './sent-call.ts';
 import {callOrStream} from './streamed-call.ts';
 
 /** What receive() returns when a stream ends without an error. */
@@ -106,9 +107,8 @@ export class Auditor {
   readonly random: Random;
   readonly parts: Parts;
   readonly cluster: AuditedCluster;
+  readonly answers = new Answers(() => this.nowUs);
   /** By member and token. */
-  private lastAnswer: {readonly method: Method; readonly atUs: number} | undefined;
-  private readonly streamMethods = new WeakMap<ClientStream, Method>();
   private readonly clients = new Map<string, Client>();
   private readonly kept: {close(): void}[] = [];
   /** In the history. */
@@ -179,12 +179,13 @@ export class Auditor {
   start(requests: Fiber<unknown>): {readonly fiber: FiberHandle<void>; readonly awaited: () => Fiber<void>} {
     let wrong: WrongResult | undefined;
     const possible = this.ifPossible(requests);
+    const {answers} = this;
     const guarded = function* (): Fiber<void> {
       try {
         yield* possible;
       } catch (error) {
         if (!(error instanceof WrongResult)) throw error;
-        wrong = error;
+        wrong = answers.attributed(error);
       }
     };
     const fiber = this.env.spawn('requests', guarded());
@@ -193,11 +194,6 @@ export class Auditor {
       if (wrong !== undefined) throw wrong;
     };
     return {fiber, awaited};
-  }
-
-  /** An audit judges a response as soon as it has it. So a wrong result at this moment is one of this RPC. */
-  get justAnswered(): string | undefined {
-    return this.lastAnswer?.atUs === this.nowUs ? rpcNameOf(this.lastAnswer.method) : undefined;
   }
 
   /** Makes a call that must have the expected result. Returns the response; undefined: an expected error. */
@@ -259,10 +255,11 @@ export class Auditor {
   /** Opens a stream; it lasts until the round ends. */
   *open(rpc: Rpc, route: Route = {}): Fiber<ClientStream> {
     const client = this.clientOf(route);
+    const call = grpcCall(this.cluster.transcript, {method: METHODS[rpc]}, route.token);
     const stream = yield* client.openStream(METHODS[rpc], false, client.contextOf({}));
     if (!(stream instanceof ClientStream))
-      throw wrongResult(rpc, 'audit-request-failed', {what: rpc, rpc, error: stream.message});
-    this.streamMethods.set(stream, METHODS[rpc]);
+      throw wrongResult(rpc, 'audit-request-failed', {what: rpc, rpc, error: stream.message}).of(call);
+    this.answers.streamCalls.set(stream, call);
     return stream;
   }
 
@@ -281,9 +278,10 @@ export class Auditor {
 
   /** The next message of a stream, or the error that ended it. It must arrive within `us` and the delays of the cluster, counted from `sinceUs`. */
   *receive<T>(stream: ClientStream, id: string, what: string, us = 0, sinceUs = this.nowUs): Fiber<T | string> {
-    const event = yield* this.within(stream.receive, id, what, us, sinceUs);
-    const method = this.streamMethods.get(stream);
-    this.lastAnswer = method === undefined ? undefined : {method, atUs: this.nowUs};
+    const event = yield* this.answers.to(
+      this.answers.streamCalls.get(stream),
+      this.within(stream.receive, id, what, us, sinceUs),
+    );
     if (event.kind === 'message') return event.message as T;
     return (event.kind === 'end' ? event.failure?.message : undefined) ?? ENDED;
   }
@@ -338,8 +336,9 @@ export class Auditor {
     try {
       yield* requests();
     } catch (error) {
+      const wrong = error instanceof WrongResult ? this.answers.attributed(error) : error;
       yield* start();
-      throw error;
+      throw wrong;
     }
     yield* start();
   }
@@ -389,6 +388,7 @@ export class Auditor {
   /** A member that forgets a message sends it with the next heartbeat, so only the time shows it. etcd documentation: "Performance". */
   checkSpeed(): void {
     const {usualUsMax} = this.cluster.settings;
+    this.answers.forget();
     const slowCount = this.durationsUs.filter((us) => us > usualUsMax).length;
     const what = `requests, of ${this.durationsUs.length}, that took more than ${usualUsMax / 1_000} ms`;
     expectBetween('request-speed', what, slowCount, 0, Math.ceil(this.durationsUs.length / 5));
@@ -433,8 +433,8 @@ export class Auditor {
     return this.connect(`user ${user.name}`, () => new RecordedClient(this.env, options, recorder, this.number));
   }
 
-  /** The requests with which the operator executes a step are not those of the audit. */
-  private aside<T>(fiber: Fiber<T>): Fiber<T> {
+  /** For requests that only execute a step, or examine a failure. No story or report lists them. */
+  aside<T>(fiber: Fiber<T>): Fiber<T> {
     return this.cluster.transcript?.during(this.env.network.host, 'aside', fiber) ?? fiber;
   }
 
@@ -448,9 +448,11 @@ export class Auditor {
 
   protected *send(id: string, what: string, call: Call, expected: Expected, route: Route): Fiber<CallResult> {
     const sentUs = this.nowUs;
-    const result = yield* this.attempt(call, route);
+    const result = yield* this.answers.to(
+      grpcCall(this.cluster.transcript, call, route.token),
+      this.attempt(call, route),
+    );
     this.durationsUs.push(this.nowUs - sentUs);
-    this.lastAnswer = {method: call.method, atUs: this.nowUs};
     if (result.kind === 'ok') this.checkTerm(result.response);
     expectResult(id, what, result.kind === 'ok' ? undefined : result.message, expected);
     return result;

@@ -3,6 +3,7 @@ import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {Evidence, Subject} from '../../history/findings/rule.ts';
 import type {AUDIT_RULES, AuditAt} from '../../history/findings/rules/audit.ts';
 import type {FactsOf} from '../../history/findings/rules.ts';
+import type {SentCall} from './sent-call.ts';
 
 /** The expected result of a request that must succeed. All others are parts of error messages. */
 export const OK = 'ok';
@@ -15,15 +16,19 @@ type AuditRule = keyof typeof AUDIT_RULES;
 /** etcd gave a wrong result. It ends the audit, and the operator adds the place. */
 export class WrongResult extends Error {
   readonly findingAt: (place: AuditAt & Evidence) => Finding;
+  readonly origin: {readonly call: SentCall | undefined} | undefined;
 
-  constructor(expectation: string, findingAt: WrongResult['findingAt']) {
+  constructor(expectation: string, findingAt: WrongResult['findingAt'], origin?: WrongResult['origin']) {
     super(expectation);
     this.findingAt = findingAt;
+    this.origin = origin;
   }
 
-  /** The same, as the result of this RPC. */
-  of(rpc: string | undefined): WrongResult {
-    return rpc === undefined ? this : new WrongResult(this.message, (place) => ({rpc, ...this.findingAt(place)}));
+  /** The same, as the result of this call, or of no known call. Only the first that is named counts. */
+  of(call: SentCall | undefined): WrongResult {
+    if (this.origin !== undefined) return this;
+    const named = call?.rpc === undefined ? {} : {rpc: call.rpc};
+    return new WrongResult(this.message, (place) => ({...named, ...this.findingAt(place)}), {call});
   }
 }
 

@@ -155,7 +155,7 @@ export class Gateway {
     const body = requests.map((fields) => messageJson(switches, name, codec.encode(codec.make(fields)))).join('\n');
     const login = token === undefined ? {} : {[auditor.oneIn(4) ? 'grpc-metadata-token' : 'authorization']: token};
     const target = `${auditor.oneIn(4) ? '/v3beta' : '/v3'}/${PATHS[rpc]}`;
-    return requestOf(auditor, member, {method: 'POST', target, body, headers: {...login, ...route.headers}});
+    return requestOf(auditor, member, {method: 'POST', rpc, target, body, headers: {...login, ...route.headers}});
   }
 }
 

@@ -20,6 +20,7 @@ import {MemberAudit} from './members.ts';
 import {OldKeyAudit} from './old-keys.ts';
 import {PART_TABLE} from './part-table.ts';
 import {Parts} from './parts.ts';
+import {withTriedHeaders} from './token-headers.ts';
 import {UserAudit} from './users.ts';
 import {WatchAudit} from './watches.ts';
 
@@ -64,8 +65,10 @@ export function* runAudit(
     yield* auditor.execute([{kind: 'traffic', flow: 'resume'}]);
     return undefined;
   } catch (error) {
-    if (error instanceof WrongResult) return error.of(auditor.justAnswered);
-    throw error;
+    if (!(error instanceof WrongResult)) throw error;
+    const wrong = auditor.answers.attributed(error);
+    if (cluster.transcript !== undefined) cluster.transcript.failedInAudit = wrong.origin?.call?.transcribed();
+    return yield* auditor.aside(withTriedHeaders(auditor, wrong));
   } finally {
     auditor.end();
   }

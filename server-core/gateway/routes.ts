@@ -89,5 +89,11 @@ export function routeOf(switches: GatewaySwitches, path: string): Route | undefi
   return route && isByText ? {...route, request: 'RevokePermissionByText'} : route;
 }
 
+/** The route of a whole path, in any release. */
+export function routeAt(target: string): Route | undefined {
+  const path = /^\/v3(?:alpha|beta)?\/(.*)/.exec(target)?.[1] ?? '';
+  return ROUTES.get(path) ?? leaseRouteOf(path);
+}
+
 const leaseRouteOf = (path: string): Route | undefined =>
   path.startsWith('lease/') ? ROUTES.get(`kv/${path}`) : undefined;

@@ -58,6 +58,8 @@ export interface TranscribedCall extends Exchange {
   failure: {readonly atUs: number; readonly message: string} | undefined;
 }
 
+export type TranscribedExchange = TranscribedCall | TranscribedPage;
+
 export interface TranscribedStart {
   readonly atUs: number;
   readonly member: string;
@@ -72,6 +74,8 @@ export class Transcript {
   readonly remarks: {readonly atUs: number; readonly text: string}[] = [];
   /** The parts of each audit that has begun. */
   readonly audits: AuditParts[] = [];
+  /** The call whose result an audit has found wrong, if the audit knows it. */
+  failedInAudit: TranscribedExchange | undefined;
   private readonly purposes = new Map<string, Purpose>(HOSTS_ASIDE.map((host) => [host, 'aside']));
 
   newAudit(): AuditParts {

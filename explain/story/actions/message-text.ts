@@ -1,9 +1,11 @@
 // explain/story/actions/message-text.ts: requests and responses with the fields of etcd's .proto files. An id that the
 // cluster has chosen differs in the reader's run, so it stands in angle brackets, as the story names it.
 
+import {rpcNameOf} from '../../../base/rpcs.ts';
+import type {Transcript} from '../../../cluster/control/members/transcript.ts';
 import {type Fields, fieldsOf, textOf} from '../../../cluster/protocol/generator/bindings.ts';
 import {type Plain, sharedCodec} from '../../../cluster/protocol/generator/codec.ts';
-import {escapedBytes, splitFiller} from '../../script/messages.ts';
+import {escapedBytes, plainRequest, plainResponse, splitFiller} from '../../script/messages.ts';
 import {shortId} from '../causality/phrases.ts';
 import type {Seen} from '../seen.ts';
 
@@ -57,6 +59,19 @@ export class MessageText {
     return `with a token of no login above${this.hidesPasswords ? '' : `, ${quoted(token)}`}`;
   }
 
+  /** `Authorization: <token 2> of "ann"` */
+  header(name: string, value: string): string {
+    if (!/authorization|token/i.test(name)) return `${name}: ${value}`;
+    const login = this.logins.get(value);
+    const unknown = this.hidesPasswords ? '<token>' : quoted(value);
+    return `${name}: ${login === undefined ? unknown : `${login.name} of ${quoted(login.user)}`}`;
+  }
+
+  /** Of a request over HTTP. */
+  body(text: string): string {
+    return this.hidesPasswords && /password/i.test(text) ? '<a body with a password>' : text;
+  }
+
   of(type: string, message: Fields): string {
     const parts = [...sharedCodec().fieldsOf(type)].flatMap(([name, {kind, message: inner, values}]) => {
       const given = message[name] ?? (kind === 'enum' && TELLING_DEFAULT.test(name) ? values[0] : undefined);
@@ -78,4 +93,26 @@ export class MessageText {
     if (!this.passwords.includes(value)) this.passwords.push(value);
     return `<password ${this.passwords.indexOf(value) + 1}>`;
   }
+}
+
+function jsonIn(body = ''): Fields {
+  try {
+    return Object(JSON.parse(body));
+  } catch {
+    return {};
+  }
+}
+
+/** It knows the leases and the logins of the run, also those through the JSON gateway. */
+export function messageTextOf(steps: Seen['steps'], hidesPasswords: boolean, {calls, pages}: Transcript): MessageText {
+  const texts = new MessageText(steps, hidesPasswords);
+  for (const {method, requests, responses} of calls) {
+    const [[request], [response]] = [requests, responses];
+    if (/LeaseGrant$|Authenticate$/.test(method) && request !== undefined && response !== undefined)
+      texts.learn(rpcNameOf(method), plainRequest(method, request.message), plainResponse(method, response.message));
+  }
+  for (const {request, response, rest = ''} of pages)
+    if (request.path.endsWith('/auth/authenticate') && response?.status === 200)
+      texts.learn('Auth/Authenticate', jsonIn(request.body), jsonIn(response.body + rest));
+  return texts;
 }

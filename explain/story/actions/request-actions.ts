@@ -13,7 +13,7 @@ import {cut} from '../causality/phrases.ts';
 import {hasCrashedIn} from '../go-stack.ts';
 import type {Seen} from '../seen.ts';
 import {durationText, type ListedAction} from './action.ts';
-import {MessageText} from './message-text.ts';
+import {type MessageText, messageTextOf} from './message-text.ts';
 
 const RESPONSE_LENGTH_MAX = 900;
 /** Of all that streams have delivered, the list has only the last messages. */
@@ -65,12 +65,7 @@ export function requestActions(seen: Seen, transcript: Transcript, untilUs: numb
       ((call.purpose === 'test' && !isSync(call)) || own.includes(call)) &&
       sharedCodec().names.includes(rpcNameOf(call.method)),
   );
-  const texts = new MessageText(steps, isServedPlan(record.plan) || record.program !== undefined);
-  for (const {method, requests, responses} of transcript.calls) {
-    const [[request], [response]] = [requests, responses];
-    if (/LeaseGrant$|Authenticate$/.test(method) && request !== undefined && response !== undefined)
-      texts.learn(rpcNameOf(method), plainRequest(method, request.message), plainResponse(method, response.message));
-  }
+  const texts = messageTextOf(steps, isServedPlan(record.plan) || record.program !== undefined, transcript);
   const writer = new RequestWriter(texts, record.members.length > 1, untilUs);
   const sent = calls.flatMap((call) => writer.call(call));
   const pages = transcript.pages.filter(({purpose}) => purpose === 'test').map((page) => writer.page(page));
@@ -119,14 +114,21 @@ class RequestWriter {
     ];
   }
 
-  page({atUs, member, request: {method, path, headers = {}, body = ''}, response}: TranscribedPage): ListedAction {
+  page({
+    atUs,
+    member,
+    request: {method, path, headers = {}, body = ''},
+    response,
+    rest = '',
+  }: TranscribedPage): ListedAction {
     const named = Object.entries(headers).map(([name, value]) =>
       /authorization|token/i.test(name) ? `header ${name} ${this.texts.caller(value)}` : `${name}: ${value}`,
     );
-    const shown = /password/i.test(body) ? '<a body with a password>' : cut(body, RESPONSE_LENGTH_MAX);
+    const shown = cut(this.texts.body(body), RESPONSE_LENGTH_MAX);
     const text = [`${method} ${path} ${shown}`.trim(), ...this.to(member), ...named].join(', ');
     const status = `status ${response?.status}`;
-    const content = response?.body.includes('"token"') ? '<a body with a token>' : (response?.body.trim() ?? '');
+    const whole = `${response?.body ?? ''}${rest}`.trim();
+    const content = whole.includes('"token"') ? '<a body with a token>' : whole;
     const result = response && {short: status, full: `${status} ${cut(content, RESPONSE_LENGTH_MAX)}`};
     return {atUs, endUs: response?.atUs, kind: 'request', rpc: `HTTP ${method}`, text, result};
   }

@@ -25,7 +25,7 @@ export const CLUSTER_CHECKS = {
     {needs: 'raft'},
   ),
   'rebuilt-state': state(
-    'A member does not rebuild its state correctly',
+    'A member recovered a wrong state from its disk or a snapshot',
     'a start, a snapshot, a defragmentation and a restore keep the state of a member',
     'raft thesis, sections 3.8 and 5.1',
   ),
@@ -33,7 +33,7 @@ export const CLUSTER_CHECKS = {
     shows: ['keys', 'compaction'],
   }),
   snapshot: state(
-    'A received snapshot is *damaged*',
+    'A downloaded snapshot is *corrupt*',
     'a snapshot is complete and holds the store at its revision',
     'etcd documentation, "Disaster recovery"',
     {needs: 'clients', harm: 'wrong-answer', shows: ['keys']},
@@ -60,18 +60,18 @@ export const CLUSTER_CHECKS = {
     'Effective Go, "Panic"',
     {independent: 'violation'},
   ),
-  'cluster-life': outage('A step of the operator *did not work*', 'documented steps of an operator work', MEMBERS, {
+  'cluster-life': outage("An operator's step *failed*", 'documented steps of an operator work', MEMBERS, {
     group: 'operations',
     isBroad: true,
     endsRun: true,
   }),
   'membership-agreement': members(
-    'Members list *different members*',
+    'Members report *different member lists*',
     'all members report the same member list',
     MEMBERS,
   ),
   'membership-equality': members(
-    'Members store *different member* lists',
+    'Members store *different member lists*',
     'all members store the same member list',
     MEMBERS,
     {harm: 'hidden'},
@@ -87,9 +87,14 @@ export const CLUSTER_CHECKS = {
     MEMBERS,
     {needs: 'clients', topic: 'other'},
   ),
-  'raft-membership': members('Raft and the member list differ', 'raft works with the listed members', MEMBERS, {
-    harm: 'hidden',
-  }),
+  'raft-membership': members(
+    "Raft's configuration differs from the member list",
+    'raft works with the listed members',
+    MEMBERS,
+    {
+      harm: 'hidden',
+    },
+  ),
   'cluster-version': versions(
     'The cluster version is wrong',
     'the cluster version is that of the oldest member',
@@ -112,7 +117,7 @@ export const CLUSTER_CHECKS = {
     {harm: 'hidden'},
   ),
   'schema-conformance': versions(
-    'A database does not fit its version',
+    "A database's schema does not match its storage version",
     'a database has exactly the fields of its storage version',
     UPGRADES,
     {harm: 'hidden'},
@@ -128,7 +133,7 @@ export const CLUSTER_CHECKS = {
     DOWNGRADES,
   ),
   'downgrade-progress': versions(
-    'A downgrade did not end',
+    'A downgrade did not finish',
     'a downgrade ends when all members run the older release',
     DOWNGRADES,
   ),

@@ -29,12 +29,12 @@ export const PROCESS_CHECKS = {
     'the help of --max-request-bytes; the fixes of etcd #22128 and #22132',
   ),
   'background-tasks': ofProcess(
-    'A *background task* is not on time',
+    'A *background task* runs too early or too late',
     'a healthy member revokes leases, compacts, notifies watchers, takes snapshots and purges files when that is due',
     'etcd documentation, "Maintenance" and "Lease API"; the help of each flag',
   ),
   'damaged-files': ofProcess(
-    'A member *starts on damaged files*',
+    'A member *starts on corrupt files*',
     'a member refuses to start if a part of its log or its database is missing or has a wrong checksum',
     'etcd documentation, "etcd persistent storage files"',
     {harm: 'hidden'},

@@ -12,32 +12,32 @@ const raft = checksWith({...OF_RAFT, needs: 'raft'});
 const step = checksWith({...OF_RAFT, needs: 'inside'});
 
 export const RAFT_CHECKS = {
-  'election-safety': raft('Two members were the leader of one term', 'a term has at most one leader', PROPERTIES, {
+  'election-safety': raft('Two leaders were elected in one term', 'a term has at most one leader', PROPERTIES, {
     dependsOn: ['elections'],
   }),
   'one-vote-per-term': raft('A member voted *twice* in one term', 'a member has one vote in each term', PROPERTIES, {
     dependsOn: ['message', 'elections'],
   }),
   'vote-for-newer-log': raft(
-    'A member voted for a candidate with an older log',
+    'A member voted for a candidate with a stale log',
     'a member votes only for a candidate whose log is at least as up to date as its own',
     'raft thesis, section 3.6.1',
     {dependsOn: ['message', 'elections']},
   ),
   'term-without-campaign': step(
-    'A member entered a term without a campaign',
+    'A member raised its term without an election',
     'only a campaign begins a term, and a pre-vote does not',
     'raft thesis, sections 3.4 and 9.6',
     {dependsOn: ['elections']},
   ),
   'vote-despite-leader': step(
-    'A member voted against a leader that it had just heard',
+    "A member granted a vote within its leader's lease",
     'a member that hears its leader ignores other candidates for an election timeout',
     'raft thesis, section 4.2.3',
     {dependsOn: ['elections']},
   ),
   'campaign-of-voter': step(
-    'A member that is no voter wanted to lead',
+    'A learner or a removed member campaigned',
     'learners and removed members do not campaign',
     'raft thesis, section 4.2.1',
     {dependsOn: ['elections']},
@@ -49,7 +49,7 @@ export const RAFT_CHECKS = {
     {dependsOn: ['elections']},
   ),
   'election-timer': step(
-    'A member did not keep to its election timeout',
+    'A member did not honour its election timeout',
     'a voter campaigns after one to two election timeouts without a leader; a start leaves the leader two ticks',
     'raft thesis, section 3.4; etcd, adjustTicks',
     {dependsOn: ['elections']},
@@ -67,18 +67,18 @@ export const RAFT_CHECKS = {
     {group: 'consistency'},
   ),
   'campaign-after-change': step(
-    'A member campaigned with an old list of members',
+    'A member campaigned with an unapplied configuration change',
     'a member applies committed changes of members before it campaigns',
     'etcd raft, hasUnappliedConfChanges',
     {dependsOn: ['elections']},
   ),
   'old-message-ignored': step(
-    'A member was changed by a message of an earlier term',
+    'A member acted on a message from a stale term',
     'members ignore votes and entries of earlier terms',
     'raft thesis, sections 3.3 and 3.4',
   ),
   'log-replaced-by-conflict': step(
-    'A follower removed entries without a reason',
+    'A follower truncated its log without a conflict',
     'a follower removes entries only if they differ from those of its leader',
     ALGORITHM,
   ),
@@ -94,7 +94,7 @@ export const RAFT_CHECKS = {
     {dependsOn: ['message', 'elections']},
   ),
   'commit-at-majority': step(
-    'A leader did not commit an entry',
+    'A leader did not commit an entry that a quorum had stored',
     'an entry of the current term is committed when a majority has stored it',
     ALGORITHM,
     {dependsOn: ['commit', 'logs']},
@@ -105,17 +105,17 @@ export const RAFT_CHECKS = {
     'raft thesis, section 3.5',
   ),
   'flow-control': step(
-    'A leader sent too many appends to a slow follower',
+    'A leader exceeded its limit of in-flight appends',
     'at most 512 appends to a follower are not acknowledged',
     'raft thesis, section 10.2.2',
   ),
   'right-answer': step(
-    'A member gave a *wrong answer* to a leader or candidate, or none',
+    'A member sent a *wrong raft response*, or none',
     'a member says which entries it has, and whether it grants its vote',
     ALGORITHM,
   ),
   'follower-progress': step(
-    'A leader drew a *wrong conclusion* from the response of a follower',
+    "A leader tracked a follower's *progress wrongly*",
     'a leader continues after the last entry that a follower can have',
     'raft thesis, section 3.5',
   ),
@@ -144,19 +144,19 @@ export const RAFT_CHECKS = {
     {dependsOn: ['commit', 'logs']},
   ),
   'read-by-majority': step(
-    'A leader answered a read that no majority had confirmed',
+    'A leader served a read that no quorum had confirmed',
     'a majority confirms the leader after a linearizable read has come',
     'raft thesis, section 6.4',
     {dependsOn: ['read']},
   ),
   'read-index-committed': step(
-    'A read got an index from before it',
+    'A linearizable read got a stale read index',
     'a linearizable read sees all that was committed when it came',
     'raft thesis, section 6.4',
     {dependsOn: ['read']},
   ),
   'read-after-first-commit': step(
-    'A new leader answered a read *too early*',
+    'A new leader served a read *before its first commit*',
     'a leader commits an entry of its term before it answers reads',
     'raft thesis, section 6.4',
     {dependsOn: ['read']},
@@ -173,27 +173,27 @@ export const RAFT_CHECKS = {
     'raft thesis, section 3.8',
   ),
   'leader-begins-term': step(
-    'A leader began its term without an entry',
+    'A new leader did not append an empty entry',
     'a new leader adds an entry of its term, which also commits the entries before it',
     'raft thesis, section 6.4',
   ),
   'leader-without-majority': step(
-    'A leader stayed although a majority followed another one',
+    'A leader did not step down after it had lost its quorum',
     'a leader that hears no majority for an election timeout steps down',
     'raft thesis, section 6.2',
     {dependsOn: ['elections']},
   ),
   'one-change-at-a-time': step(
-    'Two changes of members were under way at the same time',
+    'Two configuration changes were pending at once',
     'a change of members begins when the previous one is committed',
     'raft thesis, section 4.1',
   ),
   'term-monotonic': raft('A member *went back* to an older term', 'the term of a member never decreases', PROPERTIES, {
     dependsOn: ['message', 'elections'],
   }),
-  'leader-append-only': raft('A leader changed its own log', 'a leader only appends to its log', PROPERTIES),
+  'leader-append-only': raft('A leader overwrote its own log', 'a leader only appends to its log', PROPERTIES),
   'log-matching': raft(
-    'Two members have *different entries* before one that they share',
+    'Two logs *diverge* before an entry that they share',
     'logs with the same entry have the same entries before it',
     PROPERTIES,
     {dependsOn: ['logs']},
@@ -216,13 +216,13 @@ export const RAFT_CHECKS = {
     'raft thesis, section 3.8',
   ),
   'commit-by-majority': raft(
-    'An entry was committed that no majority had stored',
+    'An entry was committed without a quorum',
     'an entry is committed when a majority of the voters has stored it',
     'raft thesis, section 3.5',
     {dependsOn: ['commit', 'logs']},
   ),
   'commit-in-own-term': raft(
-    'A leader committed an entry of an older term by counting copies',
+    'A leader committed an entry of an older term by counting replicas',
     'a leader counts copies only for entries of its own term',
     'raft thesis, section 3.6.2',
     {dependsOn: ['commit', 'logs']},
@@ -231,7 +231,7 @@ export const RAFT_CHECKS = {
     dependsOn: ['commit', 'logs'],
   }),
   'commit-within-log': step(
-    'A member committed entries that it does not have',
+    "A member's commit index is beyond its log",
     'the commit index is within the log',
     PROPERTIES,
     {dependsOn: ['commit', 'logs']},
@@ -241,5 +241,5 @@ export const RAFT_CHECKS = {
     'only committed entries are applied',
     PROPERTIES,
   ),
-  'applied-monotonic': step('A member applied entries again', 'each entry is applied once', PROPERTIES),
+  'applied-monotonic': step('A member applied entries twice', 'each entry is applied once', PROPERTIES),
 };

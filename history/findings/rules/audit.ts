@@ -62,6 +62,14 @@ export const AUDIT_RULES = {
       return `${what} ${error === undefined ? 'succeeded' : `failed with "${error}"`}; expected ${right}`;
     },
   ),
+  /** `what`: the wrong result that has led to a try of both headers. Its error differs by RPC, so the finding does not keep it. */
+  'audit-header-ignored': withDetail(
+    audit<{readonly header: string; readonly other: string}>(
+      ({what, header, other}) =>
+        `the JSON gateway ignores a token in the header ${header}, and accepts it in ${other}; ${what}`,
+    ),
+    ({header}) => header,
+  ),
   'audit-request-failed': audit<Said>(({what, error}) => `${what} failed with "${error}"`),
   'audit-response-late': audit<{readonly limitUs: number}>(
     ({what, limitUs}) => `after ${limitUs / SECOND_US} s: ${what} has not arrived`,

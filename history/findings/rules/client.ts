@@ -25,7 +25,7 @@ export const CLIENT_RULES = {
   ),
   /** clientv3, retry.go, isSafeRetryImmutableRPC: reads are retried while the error is Unavailable. */
   'read-not-repeated': titled(
-    'did not repeat a read',
+    'did not retry a read',
     rule(
       'client-retries',
       ({program, rpc, error}: OfRpc & Names<'error'>) => `${program} gave up ${rpc} after one attempt, with "${error}"`,
@@ -33,7 +33,7 @@ export const CLIENT_RULES = {
   ),
   /** etcd documentation, "etcd v3 authentication design"; clientv3, shouldRefreshToken. */
   'token-not-renewed': titled(
-    'did not log in again',
+    'did not renew its token',
     rule(
       'client-retries',
       ({program, rpc, error}: OfRpc & Names<'error'>) =>
@@ -42,7 +42,7 @@ export const CLIENT_RULES = {
   ),
   /** clientv3, Config.BackoffWaitBetween: the client waits before it retries an RPC. */
   'reconnects-without-pause': titled(
-    'reconnects without a pause',
+    'reconnects without backoff',
     withDetail(
       rule(
         'client-retries',
@@ -54,7 +54,7 @@ export const CLIENT_RULES = {
   ),
   /** clientv3, Watcher.Watch: it retries on recoverable errors for ever. */
   'watch-not-resumed': titled(
-    'ended a watch because of a passing error',
+    'cancelled a watch on a transient error',
     rule(
       'client-recovery',
       ({program, error}: Of & Names<'error'>) => `${program} ended a watch because of a passing error: "${error}"`,
@@ -80,7 +80,7 @@ export const CLIENT_RULES = {
   ),
   /** etcd documentation, "etcd client design", "gRPC proxy" and "etcd gateway": each fails over to other endpoints. */
   'intermediary-unavailable': titled(
-    'did not serve again',
+    'did not recover',
     rule(
       'client-recovery',
       ({program, seconds: waited, lastError}: Of & Numbers<'seconds'> & Names<'lastError'>) =>
@@ -89,7 +89,7 @@ export const CLIENT_RULES = {
   ),
   /** clientv3, Watcher.Watch: cancelling the context releases the resources of a watch. */
   'cancelled-watch-remains': titled(
-    'left a cancelled watch at its member',
+    'leaked a cancelled watch on the server',
     withDetail(
       rule(
         'client-cleanup',
@@ -102,7 +102,7 @@ export const CLIENT_RULES = {
   ),
   /** clientv3, Lease.KeepAlive; concurrency, Session.Done: after the channel is closed, the lease is not refreshed. */
   'abandoned-lease-renewed': titled(
-    'keeps renewing a lease that was given up',
+    'keeps renewing an abandoned lease',
     rule(
       'client-cleanup',
       ({program, lease, agoUs}: Of & Names<'lease'> & Numbers<'agoUs'>) =>
@@ -120,7 +120,7 @@ export const CLIENT_RULES = {
   ),
   /** concurrency, Mutex.Lock: if its context is cancelled, it tries to remove its entry. Campaign resigns. */
   'abandoned-key-remains': titled(
-    'left the key of a wait that was given up',
+    'left the key of a cancelled waiter behind',
     withDetail(
       rule(
         'client-cleanup',
@@ -132,7 +132,7 @@ export const CLIENT_RULES = {
   ),
   /** clientv3, the package's documentation, Watcher.Watch and Lease.KeepAlive: calls and channels end with their contexts. */
   'context-outlived': titled(
-    'goes on after the end of a context',
+    'ignores the cancellation of a context',
     withDetail(
       rule(
         'client-cleanup',

@@ -51,7 +51,7 @@ const KEPT_IN_MEMORY = named(
     (facts: OnListener & Names<'route'> & Numbers<'sentBytes' | 'grownBytes' | 'limitBytes'>) =>
       `${facts.member} read ${megabytes(facts.sentBytes)} of one request for ${facts.route} on its ${facts.listener} listener, and took ${megabytes(facts.grownBytes)} more memory, although its limit for a request is ${megabytes(facts.limitBytes)}${trustOf(facts)}`,
   ),
-  'A request of any size is read into memory',
+  'A request of unlimited size is read into memory',
   ({listener, route}) => `${route} on the ${listener} listener`,
 );
 
@@ -60,7 +60,10 @@ export const PROCESS_RULES = {
   'connections-leak': leak('Connections leak', ({count, place}) => `${more(count, 'connection')}, opened by ${place}`),
   'files-leak': leak('Open files leak', ({count, place}) => `${more(count, 'file')} open, opened by ${place}`),
   'memory-leaks': leak('Memory leaks', ({count, place}) => `${more(count, 'object')}, allocated by ${place}`),
-  'gauge-leaks': leak('A gauge never comes back', ({count, place}) => `${count} more in its gauge ${place}`),
+  'gauge-leaks': leak(
+    'A gauge does not return to its baseline',
+    ({count, place}) => `${count} more in its gauge ${place}`,
+  ),
   'service-hangs': named(
     rule(
       'hangs',
@@ -76,7 +79,7 @@ export const PROCESS_RULES = {
       (facts: Process & Names<'method'>) =>
         `${who(facts)} sent the same message of ${facts.method} again and again, and neither advanced nor ended the stream`,
     ),
-    'A stream has no end',
+    'A stream never ends',
     ({method}) => method,
   ),
   'shutdown-hangs': withTitle(
@@ -93,7 +96,7 @@ export const PROCESS_RULES = {
         ({member, place}: Names<'member' | 'place'>) =>
           `while nobody read its log, ${member} completed writes, but no linearizable read: ${place} waits to log`,
       ),
-      'Reads wait for a blocked log',
+      'Reads hang while the log output is blocked',
       ({place}) => place,
     ),
   ),
@@ -129,7 +132,7 @@ export const PROCESS_RULES = {
       (facts: Process & Names<'path'> & Numbers<'status'>) =>
         `${who(facts)} answered ${facts.path} with the status ${facts.status}, although the cluster was healthy and had no alarm`,
     ),
-    'A route of HTTP fails',
+    'An HTTP endpoint fails',
     ({path}) => path,
   ),
   'answered-without-quorum': named(
@@ -156,7 +159,7 @@ export const PROCESS_RULES = {
       ({member, damage}: Names<'member' | 'damage'>) =>
         `${member} started and served clients, although it had ${damage}`,
     ),
-    'A member starts on damaged files',
+    'A member starts on corrupt files',
     ({damage}) => damage,
   ),
   'never-at-rest': rule(
@@ -202,7 +205,7 @@ export const PROCESS_RULES = {
       (facts: OnListener & Names<'part'> & Numbers<'seconds'>) =>
         `${facts.member} kept a connection to its ${facts.listener} listener open for more than ${facts.seconds} s after half ${facts.part}${trustOf(facts)}`,
     ),
-    'Half a request keeps a connection for ever',
+    'A partial request holds its connection open',
     ({listener, part}) => `${part} on the ${listener} listener`,
   ),
   'idle-connection-kept': asWarning(
@@ -212,7 +215,7 @@ export const PROCESS_RULES = {
         (facts: OnListener & Numbers<'seconds'>) =>
           `${facts.member} kept a connection to its ${facts.listener} listener open for more than ${facts.seconds} s, although no whole request had come${trustOf(facts)}`,
       ),
-      'A silent connection stays open',
+      'An idle connection is never closed',
       ({listener}) => `the ${listener} listener`,
     ),
   ),
@@ -223,7 +226,7 @@ export const PROCESS_RULES = {
         ({member, method, error}: Names<'member' | 'method' | 'error'>) =>
           `${member} failed ${method} with the code Unknown and "${error}"; the same request succeeded later, but clientv3 repeats such a call only after Unavailable`,
       ),
-      ({error}) => ['A passing failure has the code Unknown', error],
+      ({error}) => ['A transient error has the gRPC code Unknown', error],
     ),
   ),
   'field-contradicts-documentation': named(

@@ -31,7 +31,11 @@ export function storyHeader(
     h('h1', {}, ...emphasized(title, emphasis)),
     h('p', {class: 'why'}, ...textNodes(why)),
     component !== undefined &&
-      h('p', {class: 'lead'}, [`In ${whereText({...lead, component})}`, requestText(lead)].filter(Boolean).join('. ')),
+      h(
+        'p',
+        {class: 'lead'},
+        [`In ${whereText({...lead, component})}`, requestText(lead), lead.conditions].filter(Boolean).join('. '),
+      ),
     h(
       'div',
       {class: 'facts'},

@@ -5,6 +5,9 @@ import {plain} from '../../story/story.ts';
 import {h} from '../dom.ts';
 import type {View} from './view.ts';
 
+/** A key has one digit. The arrows reach the later events. */
+export const KEYED_EVENTS_MAX = 9;
+
 export function listenToKeys(view: View): void {
   document.addEventListener('keydown', (event) => {
     if (event.ctrlKey || event.metaKey || event.altKey) return;

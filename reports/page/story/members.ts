@@ -85,6 +85,8 @@ export function memberTable(view: View): HTMLElement | undefined {
 /** What a member holds at a time, or why it holds nothing. Undefined: it does not exist yet, and so has no row. */
 function memberAt({name, spans}: Lane, atUs: number, picture: Story['picture']): MemberState | string | undefined {
   const last = spans.at(-1);
+  // An action can come before the picture begins.
+  if (atUs < picture.fromUs) return 'not shown before the picture begins';
   if (atUs < (spans[0]?.fromUs ?? 0)) return undefined;
   if (last !== undefined && last.toUs < endOf(picture) && atUs >= last.toUs) return 'removed';
   return picture.states.findLast((state) => state.member === name && state.atUs <= atUs);

@@ -19,6 +19,7 @@ import {
   type Plot,
   TIME_WIDTH,
 } from './draw.ts';
+import {KEYED_EVENTS_MAX} from './keyboard.ts';
 import type {Look, View} from './view.ts';
 
 /** As in picture.css. */
@@ -67,7 +68,7 @@ export class Picture {
           'Move the mouse over the picture, or press ',
           h('kbd', {}, '1'),
           '–',
-          h('kbd', {}, String(view.story.events.length)),
+          h('kbd', {}, String(Math.min(KEYED_EVENTS_MAX, view.story.events.length))),
           ' ',
           h('kbd', {}, '←'),
           ' ',
