@@ -8,7 +8,7 @@ import {InputError} from '../../base/input-error.ts';
 import {RECORD_FILE, SMALL_FILE} from '../../base/run-files.ts';
 import {bugReportOf} from '../../explain/bug-report/bug-report.ts';
 import {securityText} from '../../explain/bug-report/markdown.ts';
-import {confirmationOf, filesOf, REPORT_FILE} from '../../explain/bug-report/report-files.ts';
+import {CONFIRM_SECONDS, confirmationOf, filesOf, REPORT_FILE} from '../../explain/bug-report/report-files.ts';
 import {SCRIPT_FILE} from '../../explain/bug-report/shell-script.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
 import {CAUSES_FOLDER, explainRecord, obstacleToExplain} from '../../explain/save-explanation.ts';
@@ -24,9 +24,6 @@ import {announce, buildsAt} from '../options/binary-option.ts';
 import {explainOutput} from './explain.ts';
 import {OF_BUG_REPORT, recordIn} from './record-in.ts';
 import {repeatAndTell} from './repeat.ts';
-
-/** For all runs of the script together. */
-const CONFIRM_SECONDS = 180;
 
 interface BugReportOptions {
   readonly out?: string;

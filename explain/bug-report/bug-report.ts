@@ -21,14 +21,16 @@ import {withShownFrames} from '../story/go-stack.ts';
 import type {Seen} from '../story/seen.ts';
 import {storyOf} from '../story/tell.ts';
 import {throughLines} from '../story/through.ts';
-import {actionsOf, type FailingScript, failingScript} from './failing-script.ts';
+import {actionsOf, dependsOnTiming, type FailingScript, failingScript} from './failing-script.ts';
 import {goName} from './go-literal.ts';
 import {goTest} from './go-test.ts';
+import {leftDataScript} from './left-data.ts';
 import {type ReportParts, titleOf} from './markdown.ts';
 import {memberFlags, programsOf, tlsLines} from './member-flags.ts';
 import {obstacleIn, otherFaultsIn, whyNoScriptFails} from './obstacles.ts';
 import {raceScript} from './race-script.ts';
 import {scriptFile, shellScript} from './shell-script.ts';
+import {stallLines} from './stalls.ts';
 
 /** Faults that only change when things happen, so that chance can stand in for them. */
 const FAULTS_OF_TIMING = ['stalls', 'function', 'failpoint', 'slow-disk', 'stall-disk', 'bad-link', 'hold-message'];
@@ -63,6 +65,7 @@ export function bugReportOf(record: RunRecord, finding: Finding, recordName: str
   const parts = {
     finding,
     story,
+    stalls: stallLines(record, finding),
     versions: versionsOf(record, engine),
     configuration: configurationOf(record, transcript.starts, engine),
     recordName,
@@ -106,8 +109,10 @@ export function bugReportOf(record: RunRecord, finding: Finding, recordName: str
 
 function stepsOf(record: RunRecord, transcript: Transcript, finding: Finding): FailingScript | undefined {
   const inSequence = failingScript(record, transcript, finding);
+  if (inSequence !== undefined || virtualEngineOf(record).program === 'model') return inSequence;
+  const onLeftData = leftDataScript(record, transcript, finding);
   const isRace = otherFaultsIn(record, finding).every((kind) => FAULTS_OF_TIMING.includes(kind));
-  if (inSequence !== undefined || !isRace || virtualEngineOf(record).program === 'model') return inSequence;
+  if (onLeftData !== undefined || !isRace) return onLeftData;
   return raceScript(
     actionsOf(record, transcript, finding, finding.atUs ?? Number.POSITIVE_INFINITY),
     transcript,
@@ -130,8 +135,7 @@ function testOf(
   const words = finding.rule.replaceAll(/\W/g, '_');
   const name = `Test${goName(words)}${suffix}`;
   const comment = [`${name} was written by etcdsim for ${what}`, ...more];
-  const {rate} = script;
-  const count = rate !== undefined && rate.failedCount === rate.runCount ? '' : ` -count ${TEST_COUNT} -failfast`;
+  const count = dependsOnTiming(script) ? ` -count ${TEST_COUNT} -failfast` : '';
   return {
     file: `${words}_${suffix.toLowerCase()}_test.go`,
     text: goTest(script, {name, suffix, comment, engine: virtualEngineOf(record)}),

@@ -37,11 +37,14 @@ export interface FailingScript extends Omit<WrongResult, 'index'> {
   readonly correct: readonly (Result | undefined)[];
   /** The expected result is that of a model in which the known bugs of the release are fixed. */
   readonly needsFixes: boolean;
-  /** In the simulation. Undefined: the script is for a race, which only real time can try. */
+  /** In the simulation. Undefined: only real time can try the script, which is for a race or has the files of the run. */
   readonly rate: {readonly failedCount: number; readonly runCount: number} | undefined;
-  /** If the failure is a crash of a binary: a part of its stack. */
+  /** If the failure is a crash of a binary: a part of what it prints then. */
   readonly sign?: string | undefined;
 }
+
+export const dependsOnTiming = ({actions, rate}: FailingScript): boolean =>
+  rate === undefined ? actions.some((action) => action.do === 'load') : rate.failedCount < rate.runCount;
 
 interface Found extends WrongResult {
   readonly actions: readonly Action[];
@@ -84,7 +87,8 @@ export function failingScript(record: RunRecord, transcript: Transcript, finding
       for (const needsFixes of choices) {
         const correct = {specOf, isReference: true, fixes: needsFixes ? fixableBugsIn(record.releases) : []};
         const script = trials.shortest(withProbes(actions), correct);
-        if (script !== undefined) return {...script, needsFixes, sign: crashSignOf(finding)};
+        if (script !== undefined)
+          return {...script, needsFixes, sign: engine.program === 'binary' ? crashSignOf(finding) : undefined};
       }
   return undefined;
 }

@@ -101,7 +101,25 @@ func (c *OwnCluster) crashes() (text string) {
 }
 `;
 
+const UNPACK = `
+// unpack gives the member a file as the run has left it. The files name simulated peers, so a proxy at which nothing
+// listens keeps the member from dialling them.
+func (c *OwnCluster) unpack(name, path string, size int64, packed string) {
+	nowhere := "http://127.0.0.1:" + strconv.Itoa(e2e.EtcdProcessBasePort+5*len(c.names))
+	c.procs[name].Config().EnvVars = map[string]string{"HTTP_PROXY": nowhere, "HTTPS_PROXY": nowhere}
+	reader, err := gzip.NewReader(base64.NewDecoder(base64.StdEncoding, strings.NewReader(packed)))
+	require.NoError(c.t, err)
+	data, err := io.ReadAll(reader)
+	require.NoError(c.t, err)
+	path = filepath.Join(c.procs[name].Config().DataDirPath, path)
+	require.NoError(c.t, os.MkdirAll(filepath.Dir(path), 0o700))
+	require.NoError(c.t, os.WriteFile(path, data, 0o600))
+	require.NoError(c.t, os.Truncate(path, size))
+}
+`;
+
 export const GO_FAULT_HELPERS: readonly (readonly [call: string, code: string])[] = [
+  ['c.unpack(', UNPACK],
   ['c.signal(', SIGNAL],
   ['c.relay(', RELAY],
   ['c.load(', LOAD],

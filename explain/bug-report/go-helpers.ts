@@ -54,7 +54,10 @@ func (c *OwnCluster) configure(name, state string, initialCluster ...string) {
 	cfg.Args = append(cfg.Args, "--name="+name, "--initial-cluster-state="+state)
 	cfg.Args = append(cfg.Args, "--initial-cluster="+strings.Join(initialCluster, ","))
 	cfg.Args = append(cfg.Args, c.flags...)
-	cfg.EnvVars = c.env
+	if c.env != nil {
+		cfg.EnvVars = maps.Collect(maps.All(cfg.EnvVars))
+		maps.Copy(cfg.EnvVars, c.env)
+	}
 }
 
 // start waits until the members serve. One without a quorum does not, which is no error.
@@ -410,6 +413,7 @@ export const GO_HELPERS: readonly (readonly [call: string, code: string])[] = [
 /** In the groups of etcd's style. Each is imported if the code uses its last part, or its name before the space. */
 export const GO_IMPORTS: readonly (readonly string[])[] = [
   [
+    'compress/gzip',
     'context',
     'encoding/base64',
     'encoding/json',
@@ -423,6 +427,7 @@ export const GO_IMPORTS: readonly (readonly string[])[] = [
     'net/http',
     'os',
     'os/exec',
+    'path/filepath',
     'regexp',
     'slices',
     'strconv',

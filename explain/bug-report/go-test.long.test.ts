@@ -155,6 +155,7 @@ function ofFaultsAndRaces() {
       {do: 'cut', links: [['m1', 'm2']]},
       {do: 'cut', links: []},
     ]),
+    script([{do: 'unpack', member: 'm1', files: [{path: 'member/snap/db', size: 1, packed: ''}]}, START]),
     script([proxy, {do: 'is-running', member: 'proxy'}]),
     script([
       load('KV/Range'),

@@ -117,6 +117,10 @@ class BodyWriter {
         return [`cutLinks(${action.links.map((link) => goText(link.join('-'))).join(', ')})`];
       case 'http':
         return this.http(action, expected);
+      case 'unpack':
+        return action.files.map(
+          ({path, size, packed}) => `c.unpack(${goText(action.member)}, ${goText(path)}, ${size}, "${packed}")`,
+        );
       case 'load':
         return [
           `c.load(${[goText(action.member), `[]string{${metadataOf(action).join(', ')}}`].join(', ')}, func(ctx context.Context, conn *grpc.ClientConn) {`,

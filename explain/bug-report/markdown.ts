@@ -25,7 +25,8 @@ import {factLike} from './wrong-result.ts';
 export interface ReportParts {
   readonly finding: Finding;
   readonly story: Story | undefined;
-  /** Both are lines of plain text. */
+  /** All three are lines of plain text. */
+  readonly stalls: readonly string[];
   readonly versions: readonly string[];
   readonly configuration: readonly string[];
   /** The command that replays the minimal reproduction, and the name of its record. */
@@ -187,18 +188,22 @@ function answersOf({finding, story, reproduction}: ReportParts, confirmation: Co
   return {happened: [found], expected: [], steps: [reproduction.obstacle, ...listedSteps]};
 }
 
+function basisOf({actions, rate}: FailingScript): string {
+  if (rate !== undefined) return `In the simulation, these steps fail in ${rate.failedCount} of ${rate.runCount} runs.`;
+  return actions.some((action) => action.do === 'unpack')
+    ? 'It contains the data directory as the faults of the simulated run have left it, so only a fix of the start makes it pass.'
+    : 'This is a race. The simulation has forced it; these steps leave it to chance, and repeat it.';
+}
+
 function answersOfScript(
   {script, shell, obstacle, testFile, testCommand}: Extract<ReportParts['reproduction'], {script: unknown}>,
   confirmation: Confirmation,
 ): Answers {
-  const {actions, expected, got, rate, needsFixes, sign} = script;
+  const {actions, expected, got, needsFixes, sign} = script;
   const asserted = expected.kind === 'ok' ? expected.facts : [];
   const subject = subjectOf(actions.at(-1));
   const model = `etcdsim's model of this release${needsFixes ? ', with its known bugs fixed' : ''}`;
-  const simulated =
-    rate === undefined
-      ? 'This is a race. The simulation has forced it; these steps leave it to chance, and repeat it.'
-      : `In the simulation, these steps fail in ${rate.failedCount} of ${rate.runCount} runs.`;
+  const simulated = basisOf(script);
   const ofShell =
     shell === undefined
       ? [obstacle ?? '']
@@ -212,7 +217,7 @@ function answersOfScript(
     `\`${testFile}\` has the steps as a test. Put it into \`tests/e2e\` of etcd 3.6 or newer, and run \`${testCommand}\` there.`,
   ];
   if (got.kind === 'exited') {
-    const happened = [block([got.error, ...(sign === undefined ? [] : [`in ${sign}`])])];
+    const happened = [block([got.error, ...(sign === undefined || got.error.includes(sign) ? [] : [`in ${sign}`])])];
     return {happened, expected: ['The process should keep running.'], steps};
   }
   return {
@@ -220,6 +225,16 @@ function answersOfScript(
     expected: [`It should give what it does on ${model}:`, block(resultLines(expected, asserted))],
     steps,
   };
+}
+
+/** They are of no interest if the steps fail without them. */
+function stallsOf({stalls, reproduction}: ReportParts): string[] {
+  const isWithout = 'script' in reproduction && reproduction.script.rate !== undefined;
+  if (isWithout || stalls.length === 0 || 'experiments' in reproduction) return [];
+  return [
+    'At the failure, goroutines of the simulated run stood still here. A sleep or a failpoint at these lines makes the race likelier:',
+    block(stalls),
+  ];
 }
 
 /** `known`: a sentence for each known bug that it may be. */
@@ -238,7 +253,7 @@ export function markdownReport(parts: ReportParts, confirmation: Confirmation, k
     securityText(finding),
     ...['### What happened?', ...happened],
     ...['### What did you expect to happen?', ...expected, promise],
-    ...['### How can we reproduce it?', ...steps],
+    ...['### How can we reproduce it?', ...steps, ...stallsOf(parts)],
     '### Anything else we need to know?',
     ...known,
     `etcdsim has found this in a simulation, which ${span(replay)} repeats exactly from the attached ${span(recordName)}.`,

@@ -138,10 +138,11 @@ class Player {
         return DONE;
       case 'cut':
         return this.cut(action);
+      case 'unpack':
       case 'load':
       case 'rounds':
       case 'no-crash':
-        throw new Error('a race is tried only in real time');
+        throw new Error(`only real time tries a script with ${action.do}`);
       case 'sleep':
         port.passTime(action.us);
         return DONE;

@@ -10,6 +10,8 @@ import {markdownReport} from './markdown.ts';
 import {SCRIPT_FILE} from './shell-script.ts';
 
 export const REPORT_FILE = 'bug-report.md';
+/** For all runs of one script together. */
+export const CONFIRM_SECONDS = 180;
 
 /** Undefined: the user has not named its file, so a record must not make etcdsim execute it. */
 function serverOf(build: Build): Server | undefined {

@@ -50,6 +50,7 @@ export const EVENTS_FUNCTION = `events() { # the events that a stream has delive
   jq -Rnr 'foreach (inputs | fromjson? | objects | .result // .) as $r (0;
     if ($r.Events // $r.events // []) == [] and ($r.Created or $r.created | not) then ($r.Header // $r.header).revision // 0 | tonumber else . end;
     . as $notified | ($r.CompactRevision // $r.compact_revision // 0 | tonumber | select(. > 0) | "compacted at revision \\(.)"),
+    (select(($r.Canceled or $r.canceled) and ($r.CompactRevision // $r.compact_revision // 0 | tonumber) == 0) | "cancelled"),
     (($r.Events // $r.events)[]? | "\\(if .type then "DELETE" else "PUT" end) \\(.kv.key | @base64d)=\\(.kv.value // "" | @base64d) at revision \\(.kv.mod_revision)"
       + (if .prev_kv then ", was \\(.prev_kv.value // "" | @base64d)" else "" end)
       + (if (.kv.mod_revision | tonumber) <= $notified then ", after a notification of progress" else "" end))
@@ -65,6 +66,6 @@ export const HOLDS_FUNCTION = `holds() { # is the condition true of the last res
 /** What that function prints. The events of several watches have no order. */
 export function printedEvents({value}: Fact, isSorted: boolean): string[] {
   const lines = [value].flat().map((line) => `${line}`.replace(/^watch -?\d+: /, '').replaceAll(/[^ -~]+/g, '?'));
-  const shown = lines.filter((line) => line !== 'created' && line !== 'cancelled');
+  const shown = lines.filter((line) => line !== 'created');
   return isSorted ? shown.toSorted() : shown;
 }

@@ -2,9 +2,10 @@
 // so each function waits for a condition, and its limit counts tries, which get slower with the machine.
 
 import {SECOND_US} from '../../base/time-units.ts';
-import {PATIENCE_US} from '../script/script.ts';
+import {type ActionOf, PATIENCE_US} from '../script/script.ts';
 import {CRASH_BEGINS} from './crash-sign.ts';
 import {EVENTS_FUNCTION, HOLDS_FUNCTION} from './shell-checks.ts';
+import {textWord} from './shell-words.ts';
 
 const PAUSE_SECONDS = 0.1;
 const TRIES = PATIENCE_US / SECOND_US / PAUSE_SECONDS;
@@ -59,7 +60,7 @@ const LOAD = `load() { # Sends a request of the gateway over and over, on severa
   while :; do post "$1" "$2?[1-500]" "\${@:3}" --parallel --parallel-max 4 || sleep 0.02; done >/dev/null 2>&1 &
 }`;
 
-const CRASHED = `crashed() { # Has a log a crash with this function in its stack?
+const CRASHED = `crashed() { # Has a log a crash with these words?
   local crash=$(awk 'FNR == 1 {left = 0} /${CRASH_BEGINS}/ {left = 40} left-- > 0' ./*.log)
   grep -qF -- "$1" <<<"$crash" && echo "$crash"
 }`;
@@ -164,11 +165,24 @@ export function functionsFor(code: string): string[] {
   });
 }
 
+export function unpackFunction({member, files}: ActionOf<'unpack'>): string {
+  const lines = files.map(
+    ({path, size, packed}) => `  left ${textWord(`${member}.etcd/${path}`)} ${size} <<<${packed} &&`,
+  );
+  return [
+    `left() { mkdir -p -m 700 "\${1%%/*}" "\${1%/*}" && base64 -d | gunzip >"$1" && dd if=/dev/null of="$1" bs=1 seek="$2" 2>/dev/null; }`,
+    `unpack_${member}() { # The data directory as the run has left it: the path, size and content of each file.`,
+    ...lines,
+    '  true',
+    '}',
+  ].join('\n');
+}
+
 /** Calls `steps` on a new cluster, until the failure shows. The ports are below those that Linux gives to clients. */
 export const attemptsOf = (count: number): string => `attempts=\${ATTEMPTS:-${count}} passed=0 behind_relay=0
 for attempt in $(seq "$attempts"); do
   folder=$(mktemp -d) || exit 2
-  port=$((20000 + RANDOM % 12000))
+  port=$((21000 + RANDOM % 11000))
   (
     trap '{ kill -KILL $(jobs -p); wait; } 2>/dev/null' EXIT
     cd "$folder" || exit 2

@@ -22,11 +22,11 @@ import {
   variablesUsedBy,
 } from '../script/script.ts';
 import {type EtcdctlCommand, etcdctlCommand, interactiveLine} from './etcdctl.ts';
-import type {FailingScript} from './failing-script.ts';
+import {dependsOnTiming, type FailingScript} from './failing-script.ts';
 import {gatewayBody, templateWord} from './gateway.ts';
 import {initialClusterOf, machinesOf, memberFlags, programsOf} from './member-flags.ts';
 import {printedEvents, responseCheck} from './shell-checks.ts';
-import {attemptsOf, functionsFor} from './shell-functions.ts';
+import {attemptsOf, functionsFor, unpackFunction} from './shell-functions.ts';
 import {textWord} from './shell-words.ts';
 
 /** Real time has races that no simulated run has shown, so even steps that always fail there get several attempts. */
@@ -48,7 +48,7 @@ export interface ShellScript {
 
 /** Undefined: etcdctl and curl print the same for the wrong result as for the right one. */
 export function shellScript(script: FailingScript, engine: VirtualEngine): ShellScript | undefined {
-  const {actions, rate} = script;
+  const {actions} = script;
   const writer = new ShellWriter(script, engine);
   const roundsAt = actions.findIndex((action) => action.do === 'rounds');
   const inRounds = (at: number, lines: readonly string[]): string[] =>
@@ -79,13 +79,14 @@ export function shellScript(script: FailingScript, engine: VirtualEngine): Shell
   );
   const programs = [...programsOf(actions).values(), ...tools];
   const hasRounds = actions.some((action) => action.do === 'rounds' && action.count > 1);
-  const isSteady = hasRounds || (rate !== undefined && rate.failedCount === rate.runCount);
+  const isSteady = hasRounds || !dependsOnTiming(script);
   const text = [
     `steps() {\n${body}\n}`,
     '',
     `client() { case $1 in ${cases(0, false).join(' ')} esac; }`,
     `peer() { case $1 in ${cases(1, true).join(' ')} esac; }`,
     ...functions,
+    ...actions.flatMap((action) => (action.do === 'unpack' ? [unpackFunction(action)] : [])),
     '',
     `hash ${programs.join(' ')} || exit 2`,
     // Newer releases warn about the variable.
@@ -236,6 +237,12 @@ class ShellWriter {
         if (isLast) return [httpLine(action)];
         return [
           `${httpLine(action)}${correct?.kind === 'rejected' ? `; [ "$status" = ${correct.httpStatus} ] || cannot` : orStop}`,
+        ];
+      case 'unpack':
+        return [
+          `unpack_${action.member} || cannot`,
+          '# The files name simulated peers. This proxy, at which nothing listens, keeps etcd from dialling them.',
+          'export HTTP_PROXY=http://127.0.0.1:$((port + 99)) HTTPS_PROXY=http://127.0.0.1:$((port + 99)) no_proxy=127.0.0.1',
         ];
       case 'load':
         return [this.load(action)];

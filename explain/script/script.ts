@@ -46,6 +46,14 @@ export interface Page {
 /** Two members. */
 export type Link = readonly [string, string];
 
+export interface LeftFile {
+  /** In the data directory. */
+  readonly path: string;
+  readonly size: number;
+  /** Without the zeros at its end, compressed with gzip, and in base64. */
+  readonly packed: string;
+}
+
 export interface Start {
   readonly member: string;
   readonly spec: StartSpec;
@@ -79,11 +87,13 @@ export type Action = {
   | {readonly do: 'events'; readonly stream: number}
   | {readonly do: 'close'; readonly stream: number}
   | {readonly do: 'is-running'; readonly member: string}
+  /** The member gets the files that the run has left. They name simulated peers, which it must not dial. */
+  | {readonly do: 'unpack'; readonly member: string; readonly files: readonly LeftFile[]}
   /** For a race: several clients send it over and over, until the script ends. */
   | ({readonly do: 'load'} & Request)
   /** For a race: all later actions are done so many times. */
   | {readonly do: 'rounds'; readonly count: number}
-  /** For a race: no log has a crash with this function in its stack. */
+  /** For a race: no log has a crash with these words. */
   | {readonly do: 'no-crash'; readonly sign: string}
 );
 

@@ -232,7 +232,7 @@ function pauseOf(us: number): Action[] {
   return [{do: 'sleep', us: Math.ceil(us / unitUs) * unitUs + (us < SECOND_US ? 0 : SECOND_US)}];
 }
 
-function portable({flags, discovery: _discovery, clientUrls: _clientUrls, ...spec}: StartSpec): StartSpec {
+export function portable({flags, discovery: _discovery, clientUrls: _clientUrls, ...spec}: StartSpec): StartSpec {
   const own = Object.entries(flags).filter(([name]) => !FLAGS_OF_MACHINES.test(name.replace(/^.*:/, '')));
   return {...spec, flags: Object.fromEntries(own)};
 }

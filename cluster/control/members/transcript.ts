@@ -6,7 +6,7 @@ import type {Fiber} from '../../../base/env/fiber.ts';
 import {isIntermediary} from '../../../history/through.ts';
 import type {ClientPayload, HttpPart} from '../../../server-core/api/payloads.ts';
 import type {Method} from '../../../server-core/etcdserverpb/rpc.ts';
-import type {StartSpec} from '../../port.ts';
+import type {DataDirectory, StartSpec} from '../../port.ts';
 import type {PayloadTap} from '../../protocol/wire/wire-network.ts';
 import type {AuditParts} from '../../setup/steps/audit-settings.ts';
 
@@ -70,6 +70,9 @@ export class Transcript {
   readonly calls: TranscribedCall[] = [];
   readonly pages: TranscribedPage[] = [];
   readonly starts: TranscribedStart[] = [];
+  /** The index of a start. `files` then gets the data directory on which that member has started, by path. */
+  keepsFilesOf: number | undefined;
+  readonly files = new Map<string, Uint8Array>();
   /** What the run has done that is neither a request nor in its timeline. */
   readonly remarks: {readonly atUs: number; readonly text: string}[] = [];
   /** The parts of each audit that has begun. */
@@ -77,6 +80,12 @@ export class Transcript {
   /** The call whose result an audit has found wrong, if the audit knows it. */
   failedInAudit: TranscribedExchange | undefined;
   private readonly purposes = new Map<string, Purpose>(HOSTS_ASIDE.map((host) => [host, 'aside']));
+
+  started(start: TranscribedStart, directory: DataDirectory): void {
+    if (this.starts.push(start) - 1 !== this.keepsFilesOf) return;
+    for (const path of directory.list(start.member))
+      this.files.set(path, directory.read(start.member, path)?.slice() ?? new Uint8Array());
+  }
 
   newAudit(): AuditParts {
     const parts = {};

@@ -339,7 +339,7 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
     for (const [port, listener] of otherPortsOf(listenersOfStart(spec)))
       this.network.alias(`${name}:${port}`, `${name}:${LISTENER_PORTS[listener]}`);
     this.memberStarts(name, spec);
-    this.options.transcript?.starts.push({atUs: this.nowUs(), member: name, spec});
+    this.options.transcript?.started({atUs: this.nowUs(), member: name, spec}, this.files);
     this.etcd.start(name, spec);
   }
 
