@@ -13,7 +13,7 @@ const triesSchema = z.strictObject({
 
 export type Tries = Readonly<z.infer<typeof triesSchema>>;
 
-const confirmationSchema = z.union([
+export const confirmationSchema = z.union([
   /** Why it was not run, as the end of a sentence. */
   z.strictObject({untried: z.string()}),
   /** `baseline`: on a build that should not have the bug. */

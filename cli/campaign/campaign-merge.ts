@@ -8,6 +8,7 @@ import {lockFolder} from '../../base/host/folder-lock.ts';
 import {InputError} from '../../base/input-error.ts';
 import {mergedFile, mergeShards} from '../../commands/campaign/merge/merge.ts';
 import {findShards} from '../../commands/campaign/merge/shards.ts';
+import {withReproductions} from '../../commands/campaign/reproductions/cause-folder.ts';
 import {codeName} from '../../explain/repeat/code-commit.ts';
 import {isViolation} from '../../reports/campaign/failing.ts';
 import {logLine} from '../../reports/campaign/log-line.ts';
@@ -84,7 +85,10 @@ export async function campaignMergeCommand(folders: readonly string[], given: Me
     if (isSameCode) await findRest(results, limits, print);
     results.causes.save();
     const otherCode = isSameCode ? [] : [`The shards ran etcdsim ${file.spec.code}, so this merge made no experiment.`];
-    const report = results.report(file, {...reservations, warnings: [...warnings, ...otherCode]});
+    const report = withReproductions(
+      results.report(file, {...reservations, warnings: [...warnings, ...otherCode]}),
+      out,
+    );
     await writeReports(out, report, warn);
     await results.recordInTurn(file);
     writeManifest(out, {...file, ...results.counts});

@@ -17,11 +17,15 @@ import {writeReports} from '../../runs/output/write-reports.ts';
 import type {PlannedQueue} from '../../runs/queue.ts';
 import type {CampaignResults} from '../../runs/results/campaign-results.ts';
 import {isOverdrawn, turnsBesideWorkers, turnsOf} from '../../runs/schedule/policy.ts';
+import {secretOf} from '../../runs/secrecy/withhold.ts';
 import type {RunKey} from '../../runs/spec.ts';
 import {nightsBefore} from '../../runs/state/state.ts';
 import type {Stopper} from '../../runs/stopper.ts';
 import {FolderQueue} from './queue/folder-queue.ts';
 import {type WorkOptions, work} from './queue/work.ts';
+import {withReproductions} from './reproductions/cause-folder.ts';
+import {dueCauses} from './reproductions/due-causes.ts';
+import {reproduceCauses, secondsForReproductions} from './reproductions/reproduce-causes.ts';
 import {mayRunAfter, selfCheck} from './self-check.ts';
 
 /** What a user wants to know while it runs. */
@@ -87,6 +91,8 @@ export class Coordinator {
   private isChanged = false;
   private isReplayed = false;
   private hasSeenSignal = false;
+  /** Present once that step has begun. */
+  private reproducing: Promise<void> | undefined;
   /** The first error of the search or of the periodic work next to it. It ends the campaign. */
   private failure: {readonly error: unknown} | undefined;
 
@@ -142,9 +148,10 @@ export class Coordinator {
     }
     isAtWork = false;
     await Promise.all([watching, this.threads.close(), folder.store.encrypted]);
+    await this.reproducing;
     if (this.failure !== undefined) ended = 'interrupted';
     this.file = {...this.file, ...this.timesAt(seconds()), ended};
-    const report = results.report(this.file);
+    const report = withReproductions(results.report(this.file), out);
     this.tellCauses();
     await this.write(report);
     if (ended !== 'interrupted') await this.record();
@@ -280,6 +287,7 @@ export class Coordinator {
       due.causes = now + CAUSES_EVERY_SECONDS;
       if (this.tellCauses()) due.report = 0;
     }
+    this.beginReproductions();
     if (now >= due.save) {
       due.save = now + SAVE_EVERY_SECONDS;
       this.save();
@@ -292,6 +300,19 @@ export class Coordinator {
       due.progress = (Math.floor(now / PROGRESS_EVERY_SECONDS) + 1) * PROGRESS_EVERY_SECONDS;
       log.progress(results.reportSoFar(this.file));
     }
+  }
+
+  /** In a night, they take the place of the last runs. */
+  private beginReproductions(): void {
+    const {out, results, stopper, local, threadCount, warn} = this.options;
+    const {spec} = this.file;
+    const seconds = stopper.secondsLeft;
+    if (this.reproducing || spec.past === undefined || seconds >= secondsForReproductions(this.limitSeconds)) return;
+    const causes = () => results.reportSoFar(this.file).causes;
+    if (dueCauses(causes()).length > 0) stopper.stopRuns('--time');
+    const builds = (local.earlier ?? []).map(({build}) => build);
+    const options = {out, seconds, signal: stopper.over, threadCount, builds, secret: secretOf(spec), warn};
+    this.reproducing = this.folder?.store.encrypted.then(() => reproduceCauses(causes, options));
   }
 
   /** True: there was news. */

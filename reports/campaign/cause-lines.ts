@@ -36,6 +36,11 @@ function commandLines(cause: ReportedCause, indent: string): string[] {
   return [size === '' || whole.length > WIDTH ? line : whole];
 }
 
+const reproductionLines = ({reproduction}: ReportedCause, indent: string): string[] =>
+  reproduction?.command === undefined
+    ? []
+    : [...wrapped(`${reproduction.text}:`, indent), `${indent}${logCommand(reproduction.command)}`];
+
 function entriesOf(causes: readonly ReportedCause[], report: CampaignReport, folder: string): Entry[] {
   const widthOf = (textOf: (cause: ReportedCause, report: CampaignReport) => string): number =>
     Math.max(0, ...causes.map((cause) => textOf(cause, report).length));
@@ -64,7 +69,7 @@ function entriesOf(causes: readonly ReportedCause[], report: CampaignReport, fol
         ...wrapped(factsText(cause, report), indent),
         ...lead.map((line) => clipped(indent + line, WIDTH)),
       ],
-      command: commandLines(cause, indent),
+      command: [...commandLines(cause, indent), ...reproductionLines(cause, indent)],
       notes: [...(notes === '' ? [] : wrapped(notes, indent)), ...baselinePageLines(cause.bothBuilds, folder, indent)],
       // What the baseline has shown is why the job fails.
       needsNotes: (cause.comparison ?? cause.regression) !== undefined && at === 0,

@@ -171,7 +171,7 @@ const leadText = (cause: ReportedCause): string =>
 
 /** All that is known about a cause, for outputs that cannot fold. */
 export const causeText = (cause: ReportedCause, report: CampaignReport): string =>
-  sentences(leadText(cause), foldedText(cause), factsText(cause, report));
+  sentences(leadText(cause), foldedText(cause), factsText(cause, report), cause.reproduction?.text);
 
 export const smallTitle = ({small}: ReportedCause): string => reproductionTitle(small?.isCutShort);
 
@@ -187,5 +187,7 @@ export function smallText({small}: ReportedCause): string {
 }
 
 /** The one that replays it comes first. */
-export const commandsOf = ({command, explain, binary}: ReportedCause): string[] =>
-  [command, explain, binary?.debug, binary?.report, binary?.bisect].filter((one) => one !== undefined);
+export const commandsOf = ({command, reproduction, explain, binary}: ReportedCause): string[] =>
+  [command, reproduction?.command, explain, binary?.debug, binary?.report, binary?.bisect].filter(
+    (one) => one !== undefined,
+  );

@@ -258,8 +258,7 @@ export function reportedCause(
   const ofReplay = likesOf(entry).find(({replayOf, isAmongOthers}) => replayOf === name && !isAmongOthers)?.record;
   const replayed = (explanation?.reused === 'other-programs' ? (ofReplay ?? record) : undefined) ?? small ?? record;
   const ofRun = isSecret ? privateCommand : first?.reproduce;
-  const isSmall = replayed === small || replayed === ofReplay;
-  const {faults, operations, steps, requests} = (isSmall ? explanation : undefined) ?? {};
+  const {faults, operations, steps, requests} = ([small, ofReplay].includes(replayed) ? explanation : undefined) ?? {};
   const {cure, releases} = facts;
   const publicBug = (entry.own ?? entry.unseen)?.publicBug;
   const intermediary = likesOf(entry).map(blamedFinding)[0]?.program;
@@ -296,6 +295,7 @@ export function reportedCause(
     isReal,
     scenarios: scenariosIn(shown),
     firstSeen: past?.firstSeen ?? date,
+    record: replayed,
     command: replayed === undefined ? ofRun : replayLine({program, record: join(out, replayed)}),
     ...(small === undefined &&
       record !== undefined &&
