@@ -1,6 +1,7 @@
 // reports/request-titles.ts: the title of a finding about one response names its RPC, which tells a maintainer where to look.
 
 import type {Finding} from '../history/findings/finding.ts';
+import {TOKEN_HEADERS} from '../history/findings/rules/audit.ts';
 import type {RuleName} from '../history/findings/rules.ts';
 
 export type Titled = Pick<Finding, 'check' | 'rule' | 'error' | 'rpc' | 'detail' | 'expectation'>;
@@ -44,7 +45,8 @@ function ofWrongResult({error, expectation = ''}: Titled): Title {
 /** With its emphasis between asterisks. Undefined: the finding is not about one response. */
 export function titleWithRequest(finding: Titled): string | undefined {
   const {check, rule, rpc, detail, expectation} = finding;
-  if (rule === 'audit-header-ignored') return `The JSON gateway *ignores the header* ${detail}`;
+  if (rule === 'audit-header-ignored')
+    return `The JSON gateway *ignores the header* ${detail}; ${TOKEN_HEADERS.find((one) => one !== detail)} works`;
   const method = rpc?.split('/').at(-1);
   if (method === undefined) return undefined;
   const name = expectation?.startsWith('gateway') === true ? `The JSON gateway's ${method}` : method;

@@ -46,7 +46,9 @@ test('a gateway that ignores one header is one failure, whichever call shows it'
   const failures = failuresOf('http', '3.7.5', [1, 2, 3]);
   expect(new Set(failures.map(({finding}) => finding.rpc)).size).toBeGreaterThan(1);
   for (const {finding, request} of failures) {
-    expect(guaranteeOf(finding).title).toBe('The JSON gateway ignores the header Grpc-Metadata-Token');
+    expect(guaranteeOf(finding).title).toBe(
+      'The JSON gateway ignores the header Grpc-Metadata-Token; Authorization works',
+    );
     expect(finding.message).toContain('accepts it in Authorization');
     expect(request).toMatch(/^POST \/v3\S+ \[grpc-metadata-token: <token \d+> of "(guest|root)"\]/);
   }

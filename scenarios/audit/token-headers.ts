@@ -3,13 +3,13 @@
 
 import type {Fiber} from '../../base/env/fiber.ts';
 import {AUDIT_SYNC_KEY} from '../../cluster/setup/steps/audit-settings.ts';
+import {TOKEN_HEADERS} from '../../history/findings/rules/audit.ts';
 import {isVulnerability} from '../../history/findings/severity.ts';
 import {ERR_USER_EMPTY} from '../../server-core/rpctypes/errors.ts';
 import type {Auditor} from './auditor.ts';
 import {WrongResult, wrongResult} from './expect.ts';
 import {pageOf} from './http-response.ts';
 
-const HEADERS = ['Authorization', 'Grpc-Metadata-Token'];
 /** A read changes nothing, so the history does not need it. */
 const READ = {method: 'POST', target: '/v3/kv/range', body: JSON.stringify({key: btoa(AUDIT_SYNC_KEY)})};
 const SERVER_ERROR = 500;
@@ -32,7 +32,7 @@ export function* withTriedHeaders(auditor: Auditor, wrong: WrongResult): Fiber<W
   const {member, request} = call.http;
   const found = wrong.findingAt({index: 0, line: ''});
   if (isVulnerability(found)) return wrong;
-  for (const [header = '', other = ''] of [HEADERS, HEADERS.toReversed()]) {
+  for (const [header = '', other = ''] of [TOKEN_HEADERS, TOKEN_HEADERS.toReversed()]) {
     const token = request.headers[header.toLowerCase()];
     if (token === undefined || (yield* isRecognized(auditor, member, header, token)) !== false) continue;
     if ((yield* isRecognized(auditor, member, other, token)) !== true) continue;

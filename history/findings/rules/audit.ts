@@ -6,6 +6,9 @@ import {kindOfStepFailure, type StepFailure} from '../step-failure.ts';
 
 const TEXT_LENGTH_MAX = 300;
 
+/** The JSON gateway takes a token in either of them. */
+export const TOKEN_HEADERS: readonly string[] = ['Authorization', 'Grpc-Metadata-Token'];
+
 /** A value for a message. */
 export function show(value: unknown): string {
   const text = JSON.stringify(value) ?? 'nothing';
