@@ -32,6 +32,8 @@ import {firstPartOf, nightsBefore, pastOf, readState} from '../../runs/state/sta
 import {readStoredPlans, type StoredPlan} from '../../runs/state/stored-plans.ts';
 import {Stopper} from '../../runs/stopper.ts';
 import {exitCodeOfOutcome} from '../exit-code.ts';
+import {type BuildGiven, unlessInterrupted} from '../options/build-option.ts';
+import {mayCampaignUseDriver} from '../options/driver-option.ts';
 import {parseJobs} from '../options/jobs.ts';
 import {userCommand} from '../options/user-words.ts';
 import {pauseBusy} from '../output/busy.ts';
@@ -41,10 +43,12 @@ import {campaignLog, headLine} from './campaign-log.ts';
 import {type CampaignQueue, connectQueue, workerLine} from './campaign-queue.ts';
 import {type SpecArguments, type WantedCampaign, wantedCampaign} from './campaign-spec.ts';
 import {failOnOf} from './fail-on.ts';
+import {withGuiltyCommits} from './guilty-commits.ts';
+import {NightBuilder} from './night-builder.ts';
 import {privateCommand} from './private-command.ts';
 
 /** The options as commander returns them. */
-export interface CampaignArguments extends SpecArguments {
+export interface CampaignArguments extends SpecArguments, BuildGiven {
   readonly jobs?: string;
   readonly queue?: Address;
   readonly accept?: string;
@@ -70,15 +74,22 @@ interface Prepared {
 }
 
 /** Returns the exit code. */
-export async function campaignCommand(
+export const campaignCommand = (
   names: readonly string[],
   given: CampaignArguments,
-  {startedMs = 0, accepted, isReview = false}: Prepared = {},
+  prepared: Prepared = {},
+): Promise<number> => unlessInterrupted(campaign(names, given, prepared));
+
+async function campaign(
+  names: readonly string[],
+  given: CampaignArguments,
+  {startedMs = 0, accepted, isReview = false}: Prepared,
 ): Promise<number> {
   const {out} = given;
   // Real members that wait for a core or a disk miss their timeouts.
   const threadCount = parseJobs(given.jobs, given.realTime.length === 0 ? undefined : 1);
-  const wanted = await wantedCampaign(names, given);
+  const builder = NightBuilder.of(given, () => mayCampaignUseDriver(names, given));
+  const wanted = await wantedCampaign(names, {...given, builder});
   const tonight = wanted.specFor(undefined);
   const state = publicView(readState(given.state), tonight);
   const carried = [...(accepted ?? []), ...(tonight.past?.accepts ?? [])];
@@ -229,7 +240,10 @@ async function runIn(
       log,
       warn,
     };
-    const report = await new Coordinator({...options, openQueue: queue?.opener(stopper)}).run();
+    const ended = await new Coordinator({...options, openQueue: queue?.opener(stopper)}).run();
+    // The bisection has its own limit, and handles signals itself.
+    stopper.close();
+    const report = await withGuiltyCommits(ended, given);
     if (json) console.log(JSON.stringify(report));
     else print('');
     printReport(out, report, json ? {print: () => {}} : {isReview});

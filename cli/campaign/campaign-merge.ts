@@ -15,6 +15,7 @@ import {logLine} from '../../reports/campaign/log-line.ts';
 import {shardRow} from '../../reports/campaign/words.ts';
 import {counted} from '../../reports/format.ts';
 import {shellWord} from '../../reports/reproduce.ts';
+import {checkoutAt} from '../../runs/bisect/history.ts';
 import {claimMergeFolder} from '../../runs/output/claim-folder.ts';
 import {writeManifest} from '../../runs/output/manifest.ts';
 import {printReport, writeReports} from '../../runs/output/write-reports.ts';
@@ -25,13 +26,15 @@ import {BUILD_FOLDER, filesOfCopy} from '../../runs/state/kept-builds.ts';
 import {readState} from '../../runs/state/state.ts';
 import {Stopper} from '../../runs/stopper.ts';
 import {exitCodeOfOutcome} from '../exit-code.ts';
+import {type BuildGiven, requireBuildOptions} from '../options/build-option.ts';
 import {parseJobs} from '../options/jobs.ts';
 import {parseCount, parseTimeLimitMs} from '../options/values.ts';
 import {programName} from '../program-name.ts';
 import {type FailOnGiven, failOnOf} from './fail-on.ts';
+import {withGuiltyCommits} from './guilty-commits.ts';
 
 /** The options as commander returns them. */
-export interface MergeArguments extends FailOnGiven {
+export interface MergeArguments extends FailOnGiven, BuildGiven {
   readonly out: string;
   readonly state: string;
   readonly accept?: string;
@@ -50,6 +53,8 @@ export async function campaignMergeCommand(folders: readonly string[], given: Me
   const limits = {threadCount: parseJobs(given.jobs), timeMs: parseTimeLimitMs(given.time, '--time')};
   const minRuns =
     given.minRuns === undefined ? undefined : parseCount(given.minRuns, '--min-runs', 1, Number.MAX_SAFE_INTEGER);
+  requireBuildOptions(given);
+  if (given.build !== undefined) checkoutAt(process.cwd());
   const stored = readState(given.state);
   const shards = findShards(folders, out);
   const accepted = readAccepted(given.accept, shards.spec.past?.accepts);
@@ -85,13 +90,14 @@ export async function campaignMergeCommand(folders: readonly string[], given: Me
     if (isSameCode) await findRest(results, limits, print);
     results.causes.save();
     const otherCode = isSameCode ? [] : [`The shards ran etcdsim ${file.spec.code}, so this merge made no experiment.`];
-    const report = withReproductions(
+    const merged = withReproductions(
       results.report(file, {...reservations, warnings: [...warnings, ...otherCode]}),
       out,
     );
-    await writeReports(out, report, warn);
+    await writeReports(out, merged, warn);
     await results.recordInTurn(file);
     writeManifest(out, {...file, ...results.counts});
+    const report = await withGuiltyCommits(merged, given);
     const {tally} = results;
     const totals = [
       counted(tally.total('runCount'), 'run'),

@@ -7,6 +7,7 @@ import {SEVERITIES} from '../../history/findings/severities.ts';
 import type {Exits} from '../data-dir/data-dir-program.ts';
 import {type AcceptName, addAccept, addFailOn, type FailOnName, OF_CAUSES} from '../options/failure-options.ts';
 import {
+  addBuild,
   addProgramOptions,
   addRealTime,
   binaryOption,
@@ -42,7 +43,7 @@ export function addCampaign(program: Command, exits: Exits): void {
         const [first] = command ?? [];
         const {namesRuns} = await import('../options/scenario-names.ts');
         // Without a binary, or before the name of a scenario, `--` only ends the options.
-        const isProgram = options.binary !== undefined && first !== undefined && !namesRuns(first);
+        const isProgram = (options.binary ?? options.build) !== undefined && first !== undefined && !namesRuns(first);
         const names = isProgram ? words : [...words, ...(command ?? [])];
         return (await import('./campaign-command.ts')).campaignCommand(names, {
           ...options,
@@ -52,6 +53,10 @@ export function addCampaign(program: Command, exits: Exits): void {
       }),
     );
   addCampaignOptions(campaign, ['warning'], OF_NIGHTS);
+  addBuild(
+    campaign.optionsGroup('Builds:'),
+    'makes the tested build and the earlier ones that the state lacks, and bisects the regressions for up to 30m after --time',
+  );
   addProgramOptions(campaign);
   addMerge(campaign, exits);
 }
@@ -97,6 +102,7 @@ function addMerge(campaign: Command, exits: Exits): void {
         return (await import('./campaign-merge.ts')).campaignMergeCommand(folders, merge.optsWithGlobals());
       }),
     );
+  addBuild(merge, 'bisects the regressions for up to 30m after --time');
   addNights(merge.optionsGroup('Results:'), OF_NIGHTS, []);
 }
 

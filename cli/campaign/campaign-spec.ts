@@ -27,6 +27,7 @@ import {fromHere, targetsOf} from './campaign-targets.ts';
 import {type DiffGiven, givenDiff} from './diff-option.ts';
 import {earlierBuildsOf} from './earlier-builds.ts';
 import {type FailOnGiven, failsOnRegression} from './fail-on.ts';
+import type {NightBuilder} from './night-builder.ts';
 
 /** The options as commander returns them. */
 export interface SpecArguments
@@ -52,6 +53,8 @@ export interface SpecArguments
   readonly requireAll?: boolean;
   readonly failOnChangedBehaviour?: boolean;
   readonly queue?: unknown;
+  /** No option: it comes from --build. */
+  readonly builder?: NightBuilder | undefined;
   /** No option: `pull-request` sets it. */
   readonly change?: CampaignSpec['limits']['change'];
 }
@@ -62,7 +65,7 @@ export interface WantedCampaign {
   readonly local: LocalFiles;
   /** What the user must know about it. */
   readonly notes: readonly string[];
-  /** The time that went into drivers and earlier builds, which does not count for --time. */
+  /** The time that went into builds and drivers, which does not count for --time. */
   readonly driversMs: number;
 }
 
@@ -102,7 +105,7 @@ export async function wantedCampaign(
   const builds = viewOverride({realTime: given.realTime, builds: chosen});
   const startedMs = performance.now();
   const mayExecute = given.isStateNamed === true || failsOnRegression(given);
-  const night = {state: given.state, mayExecute, id: namedId, overrides: builds};
+  const night = {state: given.state, mayExecute, id: namedId, overrides: builds, builder: given.builder};
   // A program or a deliberate defect fails in the same way on every build.
   const isNight = before === undefined && given.command === undefined && given.plant === undefined;
   const earlier = isNight ? await earlierBuildsOf(night) : undefined;
@@ -175,13 +178,16 @@ interface CampaignBuilds {
 /** Those of --baseline and --binary. Throws InputError. */
 async function buildsOf(typed: readonly string[], given: SpecArguments): Promise<CampaignBuilds> {
   const [before] = given.baseline === undefined ? [] : await buildsAt([given.baseline], '--baseline');
-  const chosen = await useBinaries(given.binary ?? [], before?.[1]);
-  if (chosen.length === 0 || !mayCampaignUseDriver(typed, given)) return {before, chosen, driversMs: 0};
+  const buildingMs = performance.now();
+  const paths = (await given.builder?.withTonight(given.binary ?? [])) ?? given.binary ?? [];
+  const buildMs = performance.now() - buildingMs;
+  const chosen = await useBinaries(paths, before?.[1]);
+  if (chosen.length === 0 || !mayCampaignUseDriver(typed, given)) return {before, chosen, driversMs: buildMs};
   const startedMs = performance.now();
   return {
     chosen: await useDrivers(chosen),
     before: before && [before[0], await useDriver(before[1], {isBaseline: true})],
-    driversMs: performance.now() - startedMs,
+    driversMs: buildMs + performance.now() - startedMs,
   };
 }
 
@@ -203,7 +209,10 @@ function namesAndOverrides(typed: readonly string[], given: SpecArguments) {
   const {members, for: length, set, exemptions} = given;
   const settings = overridesOf({members, for: length, set, exemptions, plan: file});
   if (file !== undefined) {
-    const {scenario, override} = readPlan(fromHere(file), (given.binary ?? []).length > 0);
+    const {scenario, override} = readPlan(
+      fromHere(file),
+      (given.binary ?? []).length > 0 || given.builder !== undefined,
+    );
     return {names: [scenario], overrides: [override, ...settings]};
   }
   if (typed.length > 0 && typed.every(isCasePath) && settings.some((one) => one !== NO_EXEMPTIONS_OVERRIDE))

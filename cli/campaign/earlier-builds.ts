@@ -13,17 +13,13 @@ import {type Build, buildsIn, nameOfBuild, type PlanOverride} from '../../histor
 import {BUILD_NAME, type BuildName} from '../../runs/baseline/change/change.ts';
 import {readDiff} from '../../runs/baseline/change/source-diff.ts';
 import type {CampaignSpec} from '../../runs/spec.ts';
-import {
-  folderOfBuild,
-  type KeptBuild,
-  keyOfBuild,
-  readKeptBuilds,
-  testedBuildOf,
-} from '../../runs/state/kept-builds.ts';
+import {folderOfBuild, keyOfBuild, readKeptBuilds, testedBuildOf} from '../../runs/state/kept-builds.ts';
 import type {EarlierBuild} from '../../runs/trials/try-builds.ts';
 import {buildsAt} from '../options/binary-option.ts';
 import {useDriver} from '../options/driver-option.ts';
 import {type Baseline, baselineOf} from './campaign-baseline.ts';
+import {type ListedBuild, withLackingBuilds} from './lacking-builds.ts';
+import type {NightBuilder} from './night-builder.ts';
 
 export interface EarlierBuilds {
   readonly past: NonNullable<CampaignSpec['past']>;
@@ -41,21 +37,28 @@ interface Night {
   readonly id: string | undefined;
   /** Those of --binary. Older binaries are only the start of upgrades. */
   readonly overrides: readonly PlanOverride[];
+  /** It makes the builds that the state lacks, or that may not be executed. */
+  readonly builder?: NightBuilder | undefined;
 }
 
 /** Undefined: the campaign has no binary on the virtual clock. Throws InputError. */
-export async function earlierBuildsOf({state, mayExecute, id, overrides}: Night): Promise<EarlierBuilds | undefined> {
+export async function earlierBuildsOf(night: Night): Promise<EarlierBuilds | undefined> {
+  const {state, id, overrides, builder} = night;
+  const mayExecute = night.mayExecute || builder !== undefined;
   const [replaces, tested] = Object.entries(buildsIn(overrides) ?? {}).at(-1) ?? [];
   if (replaces === undefined || tested === undefined) return undefined;
-  const checkout = checkoutOf(tested.file);
+  const checkout = builder?.checkout.root ?? checkoutOf(tested.file);
   const commit = tested.commit ?? (checkout && askGit(checkout, ['rev-parse', '--verify', '--quiet', 'HEAD']));
   const key = keyOfBuild(tested);
   // A night that runs again is judged as it was the first time. But one id can also be given to several builds.
   const stored = readKeptBuilds(state);
   const ofOtherNights = stored.filter(({night}) => night !== id);
   const kept = ofOtherNights.length > 0 ? ofOtherNights : stored.filter((one) => one.key !== key);
-  const others = kept.filter((one) => one.key !== key);
+  const listed = kept.filter((one) => one.key !== key);
   const notes: string[] = [];
+  const made = builder === undefined ? listed : await withLackingBuilds(listed, {...night, builder}, notes);
+  // Nothing that reaches the binary may have changed since the release.
+  const others = made.filter((one) => one.key !== key);
   if (!mayExecute && others.length > 0)
     notes.push(`the earlier builds in ${state} are executed only with --state or --fail-on regression`);
   const builds: EarlierBuild[] = [];
@@ -85,10 +88,11 @@ export async function earlierBuildsOf({state, mayExecute, id, overrides}: Night)
 /** A string says why it cannot be used. */
 async function openBuild(
   state: string,
-  {key, build: name}: KeptBuild,
+  {key, build: name, made, whyLacking}: ListedBuild,
   tested: Build,
 ): Promise<Pick<EarlierBuild, 'build' | 'release'> | string> {
-  const path = join(folderOfBuild(state, key), 'etcd');
+  if (whyLacking !== undefined) return whyLacking;
+  const path = made ?? join(folderOfBuild(state, key), 'etcd');
   if (sha256Of(path) !== name.sha256) return `${path} is missing or damaged`;
   try {
     const [[release, build] = []] = await buildsAt([path], '--state');

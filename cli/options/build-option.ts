@@ -7,15 +7,16 @@ import {requireSupervisor} from '../../cluster/engines/binary/build-file.ts';
 import type {OtherRelease} from '../../explain/fix/other-build.ts';
 import type {BuildFiles} from '../../runs/baseline/build-copies.ts';
 import {CommitBuilds} from '../../runs/bisect/commit-builds.ts';
-import {type BuildCommand, BuildInterrupted, type Checkout, Worktree} from '../../runs/bisect/worktree.ts';
+import type {Checkout} from '../../runs/bisect/history.ts';
+import {type BuildCommand, BuildInterrupted, Worktree} from '../../runs/bisect/worktree.ts';
 import {EXIT_UNKNOWN} from '../exit-code.ts';
 import {announce, buildsAt} from './binary-option.ts';
 import {useDriver} from './driver-option.ts';
 
 /** The options as commander returns them. */
 export interface BuildGiven {
-  readonly build?: string;
-  readonly built?: string;
+  readonly build?: string | undefined;
+  readonly built?: string | undefined;
 }
 
 /** Throws InputError. */
@@ -39,7 +40,7 @@ export function buildCommandOf({build, built = 'bin/etcd'}: BuildGiven, needsDri
 }
 
 /** Reads the release of a copy, and lets records execute it. Throws InputError. */
-async function useBuilt({file, driver}: BuildFiles): Promise<Required<OtherRelease>> {
+export async function useBuilt({file, driver}: BuildFiles): Promise<Required<OtherRelease>> {
   const [release, build] = must((await buildsAt([file], '--build'))[0], 'a path has a build');
   announce([file]);
   return {release, build: driver === undefined ? build : await useDriver(build)};

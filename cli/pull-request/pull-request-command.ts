@@ -23,13 +23,13 @@ import {type CampaignArguments, campaignCommand} from '../campaign/campaign-comm
 import {limitsOf} from '../campaign/campaign-spec.ts';
 import {EXIT_OK} from '../exit-code.ts';
 import {buildsAt} from '../options/binary-option.ts';
-import {type BuildGiven, buildCommandOf, requireBuildOptions, unlessInterrupted} from '../options/build-option.ts';
+import {buildCommandOf, requireBuildOptions, unlessInterrupted} from '../options/build-option.ts';
 import {mayCampaignUseDriver, useDriver} from '../options/driver-option.ts';
 import {parseJobs} from '../options/jobs.ts';
 import {PROW_JUNIT, reportNothingToTest} from './pull-request-output.ts';
 
 /** The options as commander returns them. */
-interface PullRequestArguments extends Omit<CampaignArguments, 'out'>, BuildGiven {
+interface PullRequestArguments extends Omit<CampaignArguments, 'out'> {
   readonly out?: string;
   readonly base?: string;
 }
@@ -107,11 +107,15 @@ async function review(names: readonly string[], given: PullRequestArguments): Pr
   const {isOfChange, ...paths} = builds;
   const own = {change: isOfChange ? ('in-build' as const) : ('claimed' as const), ...(minRuns && {minRuns})};
   const options = {...given, ...paths, ...own, out, diff, state: copyOfState(given.state, out)};
-  const code = await campaignCommand(names, options, {
-    startedMs: performance.now(),
-    accepted: carried.map(({name}) => name),
-    isReview: true,
-  });
+  const code = await campaignCommand(
+    names,
+    {...options, build: undefined, built: undefined},
+    {
+      startedMs: performance.now(),
+      accepted: carried.map(({name}) => name),
+      isReview: true,
+    },
+  );
   prepareUpload(out, ci, code);
   return code;
 }

@@ -4,13 +4,20 @@ import {git} from '../../base/host/git.ts';
 import {InputError} from '../../base/input-error.ts';
 import {buildsIn} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import {commitText, shortHash} from '../../reports/campaign/guilty-commit.ts';
+import {commitsText, commitText, shortHash} from '../../reports/campaign/guilty-commit.ts';
 import type {CommitBuilds} from '../../runs/bisect/commit-builds.ts';
 import {commitJudge} from '../../runs/bisect/commit-judge.ts';
 import {type Bisection, findCommit} from '../../runs/bisect/find-commit.ts';
-import {branchPointOf, type CommitRange, commitOf, isAncestor, requireRange} from '../../runs/bisect/history.ts';
+import {
+  branchPointOf,
+  type Checkout,
+  type CommitRange,
+  checkoutAt,
+  commitOf,
+  isAncestor,
+  requireRange,
+} from '../../runs/bisect/history.ts';
 import type {RecordJudge} from '../../runs/bisect/record-judge.ts';
-import type {Checkout} from '../../runs/bisect/worktree.ts';
 
 export interface CommitChoice extends Checkout {
   readonly range: CommitRange | undefined;
@@ -22,8 +29,7 @@ export type SoughtCommit =
 
 /** Throws InputError. */
 export function commitChoiceOf(gitRange: string | undefined): CommitChoice {
-  const root = git(process.cwd(), ['rev-parse', '--show-toplevel']);
-  const prefix = git(process.cwd(), ['rev-parse', '--show-prefix']);
+  const {root, prefix} = checkoutAt(process.cwd());
   if (gitRange === undefined) return {root, prefix, range: undefined};
   const [from = '', to, more] = gitRange.split('..');
   if (from === '' || to === undefined || to.startsWith('.') || more !== undefined)
@@ -78,6 +84,5 @@ function defaultStart({overrides = []}: RunRecord, repository: string, head: str
 export function commitLine(found: SoughtCommit): string {
   if (found.kind === 'commit') return `${found.sought} by ${commitText(found)}`;
   if (found.kind !== 'range') return `no commit is named: ${found.reason}`;
-  const request = found.pullRequest === undefined ? '' : ` (pull request ${found.pullRequest})`;
-  return `${found.sought} by one of ${shortHash(found.from)}..${shortHash(found.to)}${request}: ${found.reason}`;
+  return `${found.sought} by one of ${commitsText(found.from, found.to, found.pullRequest)}: ${found.reason}`;
 }

@@ -7,8 +7,7 @@ import {readText} from '../../base/host/files.ts';
 import {askGit, git, gitBytes} from '../../base/host/git.ts';
 import {InputError} from '../../base/input-error.ts';
 import {GIT_DIFF_FORMAT} from '../../runs/baseline/change/source-diff.ts';
-import {commitOf, isShallowClone, UNSHALLOW} from '../../runs/bisect/history.ts';
-import type {Checkout} from '../../runs/bisect/worktree.ts';
+import {type Checkout, checkoutAt, commitOf, isShallowClone, UNSHALLOW} from '../../runs/bisect/history.ts';
 import type {CiJob} from './ci-job.ts';
 import {differsOnlyInComments, isNoCode} from './code-files.ts';
 
@@ -59,7 +58,7 @@ export function hasCode({root, base, files}: Pick<Change, 'root' | 'base' | 'fil
 
 /** `given`: the value of --base. Throws InputError. */
 export function readChange(folder: string, given: string | undefined, ci: CiJob): Change {
-  const root = git(folder, ['rev-parse', '--show-toplevel']);
+  const {root, prefix} = checkoutAt(folder);
   const head = commitOf(root, 'HEAD');
   if (head === undefined) throw new InputError(`${root} has no commit; run this command in a checkout of etcd`);
   const isShallow = isShallowClone(root);
@@ -76,7 +75,6 @@ export function readChange(folder: string, given: string | undefined, ci: CiJob)
     const end = one.indexOf(' ');
     return {hash: one.slice(0, end), message: one.slice(end + 1)};
   });
-  const prefix = git(folder, ['rev-parse', '--show-prefix']);
   return {root, prefix, base, head, source, commits, isShallow, ...differences(root, base, head)};
 }
 

@@ -1,14 +1,17 @@
 // reports/campaign/age-words.ts: the words about regressions and old bugs, in a night that has the builds of earlier ones.
+import {printable} from '../../base/printable.ts';
 import {idOfBuild, nameOfBuild} from '../../history/overrides.ts';
 import {comparisonText} from '../baseline/baseline-words.ts';
 import {counted, someOf} from '../format.ts';
 import type {CampaignReport, ReportedCause, ReportedRegression} from './campaign-report.ts';
 import {isActive, isRegression, isViolation} from './failing.ts';
+import {commitsText, commitText} from './guilty-commit.ts';
 
 const FUNCTIONS_SHOWN = 4;
 
 /** As git takes it, if both builds name their commits. */
-function rangeText({without, first}: ReportedRegression): string {
+function rangeText({without, first, range, pullRequest}: ReportedRegression): string {
+  if (range !== undefined) return `the commits ${commitsText(range.from, range.to, pullRequest)}`;
   const [from, to] = [without, first].map((build) => idOfBuild(nameOfBuild(build)));
   return without.commit !== undefined && first.commit !== undefined
     ? `the commits ${from}..${to}`
@@ -18,9 +21,11 @@ function rangeText({without, first}: ReportedRegression): string {
 /** A line without a full stop. Empty: it is no regression. */
 export function regressionText({regression}: ReportedCause): string {
   if (regression === undefined) return '';
-  const {functions} = regression;
+  const {functions, commit, subject = '', whyNoCommit} = regression;
+  if (commit !== undefined) return `It came with ${commitText({...regression, commit, subject})}`;
   const executed = functions.length === 0 ? '' : `; it executes the changed ${someOf(functions, FUNCTIONS_SHOWN)}`;
-  return `It came with ${rangeText(regression)}${executed}`;
+  const why = whyNoCommit === undefined ? '' : `. No commit is named: ${printable(whyNoCommit)}`;
+  return `It came with ${rangeText(regression)}${executed}${why}`;
 }
 
 /** Sentences, without the last full stop. Empty: no earlier build was tried. */

@@ -6,6 +6,7 @@ import type {Severity} from '../../history/findings/severities.ts';
 import type {CostSummary} from '../baseline/cost-summary.ts';
 import type {DifferentialSummary} from '../baseline/differential-summary.ts';
 import type {Lead} from '../story/story.ts';
+import type {Bisected} from './guilty-commit.ts';
 import type {Named} from './named.ts';
 import type {SpentTime} from './spent-time.ts';
 
@@ -31,7 +32,7 @@ interface NamedBuild {
   readonly commit?: string | undefined;
 }
 
-export interface ReportedRegression {
+export interface ReportedRegression extends Bisected {
   /** The last build that lacks it, and the first one that has it. */
   readonly without: NamedBuild;
   readonly first: NamedBuild;

@@ -220,11 +220,11 @@ export function tagOf(cause: ReportedCause): (typeof TAGS)[number] {
 
 /**
  * What has changed comes first. Within a status, the worst come first, then causes that are no known bug, those of
- * the server, and the frequent ones.
+ * the server, and the frequent ones. The regressions of one commit follow the worst of them.
  */
 export function sortedCauses({causes}: CampaignReport): ReportedCause[] {
   const isKnown = ({knownBug, bugOnModel}: ReportedCause) => Number((knownBug ?? bugOnModel) !== undefined);
-  return causes.toSorted(
+  const sorted = causes.toSorted(
     (a, b) =>
       TAGS.indexOf(tagOf(a)) - TAGS.indexOf(tagOf(b)) ||
       rankOfSeverity(a.severity) - rankOfSeverity(b.severity) ||
@@ -233,6 +233,8 @@ export function sortedCauses({causes}: CampaignReport): ReportedCause[] {
       runCountOf(b) - runCountOf(a) ||
       (a.name < b.name ? -1 : 1),
   );
+  const commitOf = (cause: ReportedCause) => (isRegression(cause) ? cause.regression?.commit : undefined);
+  return [...Map.groupBy(sorted, (cause) => commitOf(cause) ?? cause).values()].flat();
 }
 
 /** Without earlier nights, nothing says that a cause is new. */

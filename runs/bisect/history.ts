@@ -4,6 +4,18 @@ import {InputError} from '../../base/input-error.ts';
 
 export const UNSHALLOW = 'this clone is shallow: run `git fetch --unshallow`, or set `fetch-depth: 0` in the workflow';
 
+export interface Checkout {
+  /** The top of the checkout, and the way from there to the current folder. */
+  readonly root: string;
+  readonly prefix: string;
+}
+
+/** Throws InputError. */
+export const checkoutAt = (folder: string): Checkout => ({
+  root: git(folder, ['rev-parse', '--show-toplevel']),
+  prefix: git(folder, ['rev-parse', '--show-prefix']),
+});
+
 export const commitOf = (repository: string, ref: string): string | undefined =>
   askGit(repository, ['rev-parse', '--verify', '--quiet', '--end-of-options', `${ref}^{commit}`]);
 

@@ -11,12 +11,7 @@ import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import {type BuildFiles, copyBuild} from '../baseline/build-copies.ts';
 import {type BuildFolder, takeBuildFolder} from './build-folder.ts';
-
-export interface Checkout {
-  /** The top of the checkout, and the way from there to the current folder. */
-  readonly root: string;
-  readonly prefix: string;
-}
+import type {Checkout} from './history.ts';
 
 export interface BuildCommand {
   /** A line of the shell. */

@@ -1,9 +1,11 @@
 // commands/campaign/merge/shards.ts: which of the given folders are the shards of one campaign, and which shards are
 // missing, repeated or foreign.
+
 import {realpathSync} from 'node:fs';
 import {isFolder} from '../../../base/host/files.ts';
 import {fingerprintOf} from '../../../base/host/fingerprint.ts';
 import {InputError, UnusableFile} from '../../../base/input-error.ts';
+import {buildOverride, choiceOf, type PlanOverride} from '../../../history/overrides.ts';
 import {listed} from '../../../reports/format.ts';
 import type {Manifest} from '../../../runs/output/manifest.ts';
 import {isFinished, MANIFEST_FILE, readManifest} from '../../../runs/output/manifest.ts';
@@ -26,6 +28,12 @@ export interface Shards {
   readonly leftOut: readonly string[];
 }
 
+/** A build is known by its hash. With --build, each shard has it in its own output folder. */
+function withoutPath(override: PlanOverride): PlanOverride {
+  const choice = choiceOf(override);
+  return choice.kind === 'build' ? buildOverride(choice.release, {...choice.build, file: ''}) : override;
+}
+
 const PARTS: Readonly<Record<string, (spec: CampaignSpec) => unknown>> = {
   'its id': ({id}) => id,
   'the version of etcdsim': ({code}) => code,
@@ -34,7 +42,7 @@ const PARTS: Readonly<Record<string, (spec: CampaignSpec) => unknown>> = {
   'its binaries': ({binaries}) => binaries,
   'its baseline': ({baseline}) => baseline ?? null,
   "the driver of etcd's Go client": driverHashesOf,
-  'its settings': ({overrides, plant}) => [withoutDrivers(overrides), plant],
+  'its settings': ({overrides, plant}) => [withoutDrivers(overrides).map(withoutPath), plant],
   'its seeds': ({seeds}) => seeds,
   'the number of shards': ({shard}) => shard.count,
 };
@@ -67,7 +75,8 @@ export function findShards(folders: readonly string[], out: string): Shards {
   const isOut = (folder: string) => isFolder(out) === true && realpathSync(folder) === realpathSync(out);
   const all = folders.filter((folder) => !isOut(folder) || readManifest(out)?.merged === undefined).map(shardIn);
   const leftOut = all.filter((one) => typeof one === 'string');
-  const keyOf = ({file: {spec}}: Shard) => `${campaignKey(spec)} ${spec.shard.count}`;
+  const keyOf = ({file: {spec}}: Shard) =>
+    `${campaignKey({...spec, overrides: spec.overrides.map(withoutPath)})} ${spec.shard.count}`;
   const read = all.filter((one) => typeof one !== 'string');
   const sizeOf = (some: readonly Shard[]) => new Set(some.map(indexOf)).size;
   const [shards = [], ...foreign] = [...Map.groupBy(read, keyOf).values()].sort((a, b) => sizeOf(b) - sizeOf(a));

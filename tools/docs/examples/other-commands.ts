@@ -83,8 +83,7 @@ export const OTHER_COMMANDS: Readonly<Record<string, Readonly<Record<string, Tre
     'etcdsim logs': notExecuted(OF_PULL_REQUEST),
   },
   'docs/campaigns.md': {
-    'make build': notExecuted(OF_CHECKOUT),
-    'etcdsim campaign all --binary': notExecuted(OF_CHECKOUT),
+    'etcdsim campaign all --build': notExecuted(OF_CHECKOUT),
   },
   'docs/binaries.md': {
     'etcdsim campaign': notExecuted(OF_CHECKOUT),
