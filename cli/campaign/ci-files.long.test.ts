@@ -5,6 +5,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, describe, expect, test} from 'vitest';
 import {findWorkflowChecks} from '../../base/testing/outside.ts';
+import {exampleFile} from '../testing/ci-system.ts';
 
 const EXAMPLES = join(import.meta.dirname, '../../docs/examples/ci');
 const programs = findWorkflowChecks();
@@ -19,17 +20,39 @@ const CHECKS = [
   ['kubernetes-validate --strict', 'kubernetes', ['secretKeyRef', 'secretRef']],
 ];
 
+const OF_PROW = ['https://nodejs.org/dist/latest-v26.x', 'https://storage.googleapis.com/kubernetes-ci-logs'];
+
 const names = readdirSync(EXAMPLES).sort();
 
 test('every file has a check, and installs one commit in the stock image', () => {
   for (const name of names) {
-    // Prow's own check is in no package; ci-jobs.long.test.ts runs that job.
+    // Prow's own check is in no package; ci-jobs.long.test.ts runs those jobs.
     expect([...CHECKS.map(([, start]) => start), 'prow']).toContain(name.split('-')[0]);
     const text = readFileSync(join(EXAMPLES, name), 'utf8');
-    expect(new Set(text.match(/\S*https?:\/\/\S+/g))).toEqual(new Set(['git+https://HOST/PATH/etcdsim.git#COMMIT']));
+    const urls = new Set(text.match(/\S*https?:\/\/\S+/g));
+    const images = [...new Set(text.match(/(?<=(image|container): ).*/g))];
+    // etcd's Prow has its own image, which lacks Node, and its own bucket.
+    const isProw = name.startsWith('prow');
+    expect(urls).toEqual(new Set(['git+https://HOST/PATH/etcdsim.git#COMMIT', ...(isProw ? OF_PROW : [])]));
+    expect(images).toEqual([isProw ? expect.stringMatching(/\/kubekins-e2e:v\d{8}-\w+-master$/) : 'node:26']);
     expect(text).not.toMatch(/\b(make|go) build\b/);
-    expect(new Set(text.match(/(?<=(image|container): ).*/g))).toEqual(new Set(['node:26']));
   }
+});
+
+// From config/tests/jobs/jobs_test.go of kubernetes/test-infra.
+test.each(['prow-nightly.yml', 'prow-pull-request.yml'])("%s follows the rules of etcd's Prow", (name) => {
+  const {periodics, presubmits} = exampleFile(name);
+  const [job] = periodics ?? presubmits['etcd-io/etcd'];
+  const [{resources}] = job.spec.containers;
+  expect(job).toMatchObject({
+    cluster: 'k8s-infra-prow-build',
+    decorate: true,
+    annotations: {'testgrid-tab-name': job.name},
+  });
+  expect(resources).toEqual({
+    requests: resources.limits,
+    limits: {cpu: expect.any(String), memory: expect.any(String)},
+  });
 });
 
 /**

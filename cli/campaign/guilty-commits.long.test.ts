@@ -46,7 +46,7 @@ describe.runIf(GOOD && BAD && isFullSweep)('a night with --build', () => {
     expect(night(commits.before).status).toBe(0);
     rmSync(join(cwd, '.etcdsim/builds'), {recursive: true});
     for (const index of [1, 2]) night(commits.merge, '--shard', `${index}/2`, '--out', `shard-${index}`);
-    const merged = etcdsim('campaign', 'merge', 'shard-1', 'shard-2', ...BUILD, ...JUDGED, '--json');
+    const merged = etcdsim('campaign', 'merge', 'shard-1', 'shard-2', ...BUILD, ...JUDGED, '--out', 'all', '--json');
     expect(merged.status, merged.stderr).toBe(1);
     expect(regressionIn(merged)).toMatchObject({without: {commit: commits.before}, commit: commits.guilty});
   });

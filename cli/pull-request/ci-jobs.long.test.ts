@@ -32,7 +32,7 @@ const older = findRealBinaries().get('3.4.23');
 function shellStepsIn(node) {
   if (typeof node !== 'object' || node === null) return [];
   return Object.entries(node).flatMap(([key, value]) => {
-    if (key === 'command') return [value.at(-1)];
+    if (key === 'command') return [(node.args ?? value).at(-1)];
     return ['run', 'script', 'before_script', 'after_script'].includes(key) ? [value].flat() : shellStepsIn(value);
   });
 }
@@ -156,8 +156,26 @@ describe.each(sampled(npms, 1))('npm %s', (_major, npm) => {
       const prow = await ci.prow('prow-pull-request.yml');
       expect(prow).toEqual(ends(0, 'Tested: 1 long run'));
       expect(fileOf(prow, 'artifacts/junit_etcdsim.xml')).toContain('classname="etcdsim.healthy"');
+      expect(fileOf(prow, 'artifacts/etcdsim.link.txt')).toContain(
+        '/pr-logs/pull/etcd-io_etcd/7/pull-etcd-etcdsim/12/artifacts/etcdsim/index.html',
+      );
       for (const name of ['junit.xml', 'builds'])
         expect(readdirSync(join(prow.folder, 'artifacts/etcdsim'))).not.toContain(name);
+    },
+  );
+
+  test.runIf(binary && older)(
+    'Prow: a night without a state compares with the last release',
+    async ({onTestFinished}) => {
+      const variables = {...ON_BINARY, OLDER: join(older, 'etcd')};
+      const ci = newSystem({variables, repository: building(binary), base: building(older)});
+      onTestFinished(() => ci.remove());
+      const job = await ci.prow('prow-nightly.yml');
+      expect(job).toEqual(ends(0, 'PASSED  no regression'));
+      expect(fileOf(job, 'artifacts/etcdsim/junit.xml')).toContain('classname="etcdsim.healthy"');
+      expect(fileOf(job, 'artifacts/etcdsim.link.txt')).toContain(
+        '/logs/ci-etcd-etcdsim-main/12/artifacts/etcdsim/index.html',
+      );
     },
   );
 

@@ -1,9 +1,10 @@
 // cli/testing/ci-system.ts: runs the jobs of the files in docs/examples/ci/ on this machine. Their command lines run as they are, each job in an empty folder.
 // Caches and artifacts are folders here, with the rules that GitHub and GitLab document.
-import {execFile} from 'node:child_process';
+import {execFile, execFileSync} from 'node:child_process';
 import {cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {delimiter, dirname, join} from 'node:path';
+import {pathToFileURL} from 'node:url';
 import {parse} from 'yaml';
 import {must} from '../../base/assert.ts';
 import {commitAll, git, makePackage} from './ci-package.ts';
@@ -174,18 +175,33 @@ export class CiSystem {
     return result;
   }
 
-  /** The only presubmit job in a file for Prow. Its artifacts are in the folder `artifacts` of the job. */
+  /** The only job in a file for Prow. Its artifacts are in the folder `artifacts` of the job. */
   async prow(file: string): Promise<JobResult> {
-    const [{command, env}] = this.read(file).presubmits['ORG/REPOSITORY'][0].spec.containers;
+    const {presubmits, periodics} = this.read(file);
+    const [job] = periodics ?? presubmits['etcd-io/etcd'];
+    // The image's runner.sh only starts them.
+    const [{args, env}] = job.spec.containers;
     const result = this.newJob();
+    const artifacts = join(result.folder, 'artifacts');
+    mkdirSync(artifacts);
+    git(result.folder, 'tag', 'v1.0.0', 'HEAD^');
+    const request = {REPO_OWNER: 'etcd-io', REPO_NAME: 'etcd', PULL_NUMBER: '7'};
     const variables: Record<string, string> = {
-      PULL_BASE_SHA: commitIn(result.folder, 'HEAD^'),
-      ARTIFACTS: join(result.folder, 'artifacts'),
+      ...{PROW_JOB_ID: 'job', JOB_NAME: job.name, BUILD_ID: '12', ARTIFACTS: artifacts},
+      ...(presubmits && {...request, PULL_BASE_SHA: commitIn(result.folder, 'HEAD^')}),
     };
     for (const {name, value} of env) variables[name] = value;
-    this.options.onStep?.(file, command.at(-1));
-    await this.run(command, variables, result);
+    this.options.onStep?.(file, args.at(-1));
+    await this.run(args, {...variables, NODE_RELEASE: this.nodeRelease()}, result);
     return result;
+  }
+
+  /** The URL of a folder like that of a release of Node. Its archive has a link to this Node. */
+  private nodeRelease(): string {
+    const folder = mkdtempSync(join(this.root, 'node-'));
+    const script = `mkdir -p node/bin; ln -s "$0" node/bin/node; tar -czf $1 node; sha256sum $1 > SHASUMS256.txt`;
+    execFileSync('sh', ['-ec', script, process.execPath, 'node-v26.0.0-linux-x64.tar.gz'], {cwd: folder});
+    return pathToFileURL(folder).href;
   }
 
   private eventOf(folder: string): Variables {
@@ -275,7 +291,6 @@ export class CiSystem {
         mkdirSync(dirname(join(folder, name)), {recursive: true});
         writeFileSync(join(folder, name), text);
       }
-      if (this.base === undefined) continue;
       commitAll(folder);
       // As in GitHub's checkout of a pull request.
       git(folder, 'checkout', '--quiet', '--detach');

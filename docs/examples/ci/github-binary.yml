@@ -22,7 +22,8 @@ jobs:
   campaign:
     runs-on: ubuntu-24.04
     container: node:26
-    timeout-minutes: 150
+    # TIME, 30 minutes for bisections, and the builds.
+    timeout-minutes: 190
     # The second job builds etcd with Go's race detector. Remove `race` if you do not want it.
     strategy:
       fail-fast: false
@@ -33,16 +34,13 @@ jobs:
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
-          # The commits since the last nights give their diff and their lines Etcdsim-Accept.
+          # The commits since the last nights give their diff and their lines Etcdsim-Accept, and are bisected.
           fetch-depth: 0
       - uses: actions/setup-go@d8cbb8045d7f43706b9177cceb36c1f91a6644d5 # v7.1.0
         with:
           go-version-file: go.mod
       # The checkout belongs to another user than that of the container, and a build may ask git for the commit.
       - run: git config --global --add safe.directory "$PWD"
-      - run: |
-          if [ "$VARIANT" = race ]; then export CGO_ENABLED=1 GOFLAGS=-race; fi
-          sh -ec "${BUILD:?set it to your command that builds etcd}"
       - run: npm install --no-save --no-audit --no-fund --allow-git=root --allow-remote=root "$ETCDSIM_PACKAGE"
       - uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
         with:
@@ -50,8 +48,9 @@ jobs:
           key: etcdsim-${{ matrix.build }}-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: etcdsim-${{ matrix.build }}-
       - run: |
+          if [ "$VARIANT" = race ]; then export CGO_ENABLED=1 GOFLAGS=-race; fi
           # shellcheck disable=SC2086
-          npx --no-install etcdsim campaign $SCENARIOS --binary "$BUILT" --binary "$OLDER" --time "$TIME" --state .etcdsim --fail-on regression,security,data --out report
+          npx --no-install etcdsim campaign $SCENARIOS --build "$BUILD" --built "$BUILT" --binary "$OLDER" --time "$TIME" --state .etcdsim --fail-on regression,security,data --out report
         env:
           # A public repository withholds vulnerabilities. With this secret, a key from age-keygen, it keeps them encrypted.
           ETCDSIM_SECRET: ${{ secrets.ETCDSIM_SECRET }}
@@ -70,15 +69,15 @@ jobs:
             .etcdsim/plans.json
             .etcdsim/causes
           key: etcdsim-causes-${{ matrix.build }}-${{ github.run_id }}-${{ github.run_attempt }}
+      # The builds are large. Only a replay needs them.
+      - run: if [ -d report/builds ]; then mv report/builds etcdsim-binaries; fi
+        if: always()
       - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         if: always()
         with:
           name: etcdsim-report-${{ matrix.build }}
           path: report
           overwrite: true
-      # A replay needs the very same binary.
-      - run: mkdir -p etcdsim-binaries && cp "$BUILT" "$(dirname "$BUILT")"/etcd?tl etcdsim-binaries || true
-        if: failure()
       - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         if: failure()
         with:

@@ -1,22 +1,43 @@
-# A presubmit job of Prow for pull requests to etcd. Add it to your job configuration, and set the repository, the
-# image, ETCDSIM_PACKAGE and BUILD. etcdsim reads PULL_BASE_SHA and ARTIFACTS itself.
+# A presubmit job for etcd's Prow. Add it to config/jobs/etcd/ of kubernetes/test-infra, and set ETCDSIM_PACKAGE and
+# BUILD. etcdsim reads PULL_BASE_SHA and ARTIFACTS itself.
 presubmits:
-  ORG/REPOSITORY:
+  etcd-io/etcd:
     - name: pull-etcd-etcdsim
+      cluster: k8s-infra-prow-build
+      branches:
+        - main
+      skip_if_only_changed: '\.md$|^Documentation/'
       decorate: true
       decoration_config:
-        timeout: 30m
-      skip_if_only_changed: '\.md$|^Documentation/'
+        timeout: 40m
+      annotations:
+        testgrid-dashboards: sig-etcd-presubmits
+        testgrid-tab-name: pull-etcd-etcdsim
       spec:
         containers:
-          # Replace it with an image that also has what your build needs.
-          - image: node:26
-            # With exec, etcdsim itself receives the signal if the job is aborted.
+          # etcd's image has Go, and no Node. test-infra updates its tag.
+          - image: us-central1-docker.pkg.dev/k8s-staging-test-infra/images/kubekins-e2e:v20261228-8d1eda442e-master
             command:
-              - sh
-              - -ec
+              - runner.sh
+            # With exec, etcdsim itself receives the signal if the job is aborted.
+            args:
+              - bash
+              - -c
               - |
+                set -euo pipefail
+                tools=$(mktemp -d)
+                (
+                  cd "$tools"
+                  curl --fail --silent --show-error "$NODE_RELEASE/SHASUMS256.txt" | grep 'linux-x64[.]tar[.]gz$' > sum
+                  read -r _ archive < sum
+                  curl --fail --silent --show-error --remote-name "$NODE_RELEASE/$archive"
+                  sha256sum --check sum
+                  tar --extract --file "$archive" --strip-components 1
+                )
+                export PATH="$tools/bin:$PATH"
                 npm install --no-save --no-audit --no-fund --allow-git=root --allow-remote=root "$ETCDSIM_PACKAGE"
+                # Prow shows this file as a link to the report.
+                echo "$LOGS/pr-logs/pull/${REPO_OWNER}_$REPO_NAME/${PULL_NUMBER:-}/$JOB_NAME/$BUILD_ID/artifacts/etcdsim/index.html" > "$ARTIFACTS/etcdsim.link.txt"
                 exec node_modules/.bin/etcdsim pull-request $SCENARIOS --build "$BUILD" --built "$BUILT" --binary "$OLDER" --time "$TIME" --jobs 4
             env:
               # One commit, or a tarball from `npm pack`: its URL, or its path in the repository, beginning with `./`.
@@ -34,12 +55,17 @@ presubmits:
                 value: all
               - name: TIME
                 value: 10m
+              - name: NODE_RELEASE
+                value: https://nodejs.org/dist/latest-v26.x
+              # The bucket to which this Prow uploads.
+              - name: LOGS
+                value: https://storage.googleapis.com/kubernetes-ci-logs
               # To find data races too, add a second job with another name, and with these two variables.
               # - name: CGO_ENABLED
               #   value: "1"
               # - name: GOFLAGS
               #   value: -race
-            # One core for each of --jobs.
+            # One core for each of --jobs. test-infra demands limits that equal the requests.
             resources:
               requests:
                 cpu: "4"
@@ -47,3 +73,5 @@ presubmits:
               limits:
                 cpu: "4"
                 memory: 8Gi
+        nodeSelector:
+          kubernetes.io/arch: amd64
