@@ -80,7 +80,9 @@ export function nightsText(cause: ReportedCause, report: CampaignReport): string
   const {status} = cause;
   // Only the nights keep a difference from the model.
   const firstSeen = (cause.isDifference === true ? seen[0]?.date : cause.firstSeen) ?? last.date;
-  if (status !== 'resolved' && seen.length === 1 && firstSeen === date) return 'first seen tonight';
+  // Several campaigns can have one date.
+  const isOnlyTonight = seen.length === 1 && last === nights.at(-1) && firstSeen === date;
+  if (status !== 'resolved' && isOnlyTonight) return 'first seen tonight';
   const day = status === 'resolved' ? `last ${dayText(last.date, date)}` : `first ${dayText(firstSeen, date)}`;
   return `${seen.length} of ${counted(nights.length, 'night')}, ${day}`;
 }

@@ -4,14 +4,14 @@ import {isCasePath, listedName} from '../../base/case-path.ts';
 import {rankOfSeverity} from '../../history/findings/severities.ts';
 import {nameOfBuild} from '../../history/overrides.ts';
 import {COST} from '../baseline/cost-summary.ts';
-import {costText, costWarningText} from '../baseline/cost-words.ts';
+import {costText, costWarningText, isOpenWarning} from '../baseline/cost-words.ts';
 import {differentialRows} from '../baseline/differential-words.ts';
 import {endText, experimentRows} from '../baseline/experiment-words.ts';
 import {counted, grouped, listed, someOf} from '../format.ts';
 import {nightText, undatedIn} from './age-words.ts';
 import type {CampaignReport, Outcome, ReportedCause, ReportedScenario} from './campaign-report.ts';
 import {branchRow, changedLineRows, changedText, packageLines, situationRow} from './coverage-rows.ts';
-import {isActive, isRegression, isViolation} from './failing.ts';
+import {isActive, isFailing, isRegression, isViolation} from './failing.ts';
 import {nameText} from './named.ts';
 import {spentText, timeAdvice} from './spent-time.ts';
 import type {TrustRow} from './trust-row.ts';
@@ -135,7 +135,8 @@ export function outcomeText(report: CampaignReport): string {
   const isJudged = report.outcome === 'passed' || report.outcome === 'failed';
   if (isJudged && report.cost !== undefined && report.scenarios.every(({scenario}) => scenario === COST))
     return `only costs were compared: ${costText(report.cost)}`;
-  if (isJudged && (report.failOn === 'regression' || report.causes.some(isRegression))) return nightText(report, runs);
+  if (isJudged && (report.failOn === 'regression' || report.causes.some(isRegression)))
+    return [...whyNightFails(report), nightText(report, runs)].join('; ');
   const hasChanged = report.outcome === 'failed' && report.change !== undefined && report.past === undefined;
   if (hasChanged || (isJudged && report.causes.some(({comparison}) => comparison !== undefined))) {
     const newCount = withVerdict(report, 'new').length;
@@ -158,6 +159,20 @@ export function outcomeText(report: CampaignReport): string {
         ? `deliberate defect not found in ${counted(selfCheck.runCount, 'run')}: do not trust this result`
         : `${grouped(totalOf(report, 'errorCount'))} of ${runs} ended with an error of etcdsim`;
   }
+}
+
+/** At most one reason, and none if a regression is the reason. */
+function whyNightFails(report: CampaignReport): string[] {
+  const {outcome, causes, failOnSeverity, cost} = report;
+  if (outcome !== 'failed' || causes.some(isRegression)) return [];
+  const severeCount = causes.filter((cause) => isFailing(cause, report)).length;
+  if (severeCount > 0)
+    return [
+      `${counted(severeCount, 'new cause has', 'new causes have')} the severity ${failOnSeverity} or a worse one`,
+    ];
+  return [
+    cost?.failsJob === true && cost.differences.some(isOpenWarning) ? 'a cost has grown' : 'the behaviour has changed',
+  ];
 }
 
 function failedText(report: CampaignReport, runs: string): string {

@@ -20,6 +20,7 @@ function night({
   tried = [],
   unknownCount = 0,
   excuse,
+  failOnSeverity,
   accept = [],
   limits = {},
   ended = 'time',
@@ -28,7 +29,13 @@ function night({
   const past = {build: TONIGHT, earlier: [LAST, OLDEST], change: 'unknown', accepts: []};
   const spec = fakeSpec({past, seeds: {first: 1, last: 200}, limits: {timeMs: 60_000, ...limits}});
   const common = {out: '.', program: 'etcdsim', command: '', state, stateFolder: '.'};
-  const results = new CampaignResults({...common, spec, failOn: 'regression', accepted: new AcceptedFailures(accept)});
+  const results = new CampaignResults({
+    ...common,
+    spec,
+    failOn: 'regression',
+    failOnSeverity,
+    accepted: new AcceptedFailures(accept),
+  });
   for (const [at, line] of [...fakeLines(spec, (seed) => (fails && seed === 1 ? STALE : undefined))].entries())
     results.add(
       at > 0 && at <= unknownCount
@@ -48,6 +55,10 @@ test.each([
   [{tried: [OLD, OLD]}, 'PASSED  no regression in 200 runs; 1 old bug newly found'],
   [{}, 'UNDECIDED  1 cause may or may not be new in this build; 1 undecided: stale-read'],
   [{tried: [OLD, RARE]}, 'PASSED  no regression in 200 runs; 1 undecided: stale-read'],
+  [
+    {tried: [OLD, OLD], failOnSeverity: 'data'},
+    'FAILED  1 new cause has the severity data or a worse one; no regression in 200 runs; 1 old bug newly found',
+  ],
   [{tried: [RARE, RARE]}, 'UNDECIDED  1 cause may or may not be new in this build; 1 undecided: stale-read'],
   [{fails: false, unknownCount: 2}, 'PASSED  no regression in 200 runs; 2 runs without a verdict'],
   [{fails: false, unknownCount: 3}, 'UNDECIDED  3 runs have no verdict; repeat one with its command to see why'],

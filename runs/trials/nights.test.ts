@@ -4,6 +4,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
+import {nightsText} from '../../reports/campaign/cause-words.ts';
 import {AcceptedFailures} from '../results/accepted-failures.ts';
 import {CampaignResults} from '../results/campaign-results.ts';
 import {readKeptBuilds, testedBuildOf} from '../state/kept-builds.ts';
@@ -102,4 +103,14 @@ test.each([0, 1])('the table does not grow with the nights, if the bug comes wit
     sizes.push(builds.length + causes.flatMap(({trials}) => trials).length);
   }
   expect(new Set(sizes.slice(8)).size).toBe(1);
+});
+
+test('a cause that the second campaign of a day does not meet was not first seen tonight', async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'etcdsim-nights-'));
+  const texts = [];
+  for (const meetsBug of [true, false]) {
+    const report = await night(folder.path, () => true, {id: meetsBug, build: 0, meetsBug});
+    texts.push(nightsText(report.causes[0], report));
+  }
+  expect(texts).toEqual(['first seen tonight', '1 of 2 nights, first 3 December']);
 });
