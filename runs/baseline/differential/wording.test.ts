@@ -14,3 +14,11 @@ test.each([
   const difference = {source: 'response', place: 'a read', subject: '', field: '', kind: 'k', build, baseline};
   expect(changeOf({script: {site: ONE, actions: []}, difference, differences: [difference]}).effect).toBe(expected);
 });
+
+test.each([
+  ['[0]', {}, HANGS, 'response 1 now succeeds; before, it got no response'],
+  ['[2].kvs[0].lease', 7, 0, 'kvs[0].lease of response 3 is now 7; before, 0'],
+])('the field %s of a list of responses', (field, build, baseline, expected) => {
+  const difference = {source: 'response', place: 'a read', subject: '', field, kind: 'k', build, baseline};
+  expect(changeOf({script: {site: ONE, actions: []}, difference, differences: [difference]}).effect).toBe(expected);
+});

@@ -44,9 +44,17 @@ function verbsOf(result: unknown): readonly [string, string] {
   return ['succeeds', 'succeeded'];
 }
 
-function changeOfValue({field: path, build, baseline}: Difference): string {
+function fieldText({source, field}: Difference): string {
+  // Several calls, and a stream, have a list of responses.
+  const [, index, inner] = (source === 'response' ? /^\[(\d+)\]\.?(.*)$/s.exec(field) : null) ?? [];
+  if (index !== undefined) return `${inner === '' ? '' : `${inner} of `}response ${Number(index) + 1}`;
   // etcd answers a request for progress with the id -1.
-  const field = path.replace(/^watch -1\b/, 'the response to a request for progress');
+  return field.replace(/^watch -1\b/, 'the response to a request for progress');
+}
+
+function changeOfValue(difference: Difference): string {
+  const {build, baseline} = difference;
+  const field = fieldText(difference);
   const [[now], [same, before]] = [verbsOf(build), verbsOf(baseline)];
   if (now !== same) return `${field === '' ? '' : `${field} `}now ${now}; before, it ${before}`;
   const [own, other] = fromDifference(shown(build), shown(baseline));
