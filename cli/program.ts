@@ -117,7 +117,10 @@ function addFilesOfRecords(program: Command): void {
       const {useBinaries} = await import('./options/binary-option.ts');
       const {useBinariesFor} = await import('./options/record-binaries.ts');
       const [given = ''] = command.args;
-      const path = recordIn(given, name === 'bug-report' ? OF_BUG_REPORT : OF_RUN) ?? given;
+      const {recordOfCause} = await import('./records/record-of-cause.ts');
+      const path =
+        (name === 'bug-report' ? (recordIn(given, OF_BUG_REPORT) ?? recordOfCause(given)) : recordIn(given, OF_RUN)) ??
+        given;
       // `check` takes many files, and journals that are too large to be read whole.
       if (name === 'check') await useBinaries(binary);
       else command.setOptionValue('replacement', await useBinariesFor(path, binary, {triesFix: name === 'replay'}));

@@ -23,6 +23,7 @@ import {EXIT_OK, exitCodeOf} from '../exit-code.ts';
 import {announce, buildsAt} from '../options/binary-option.ts';
 import {explainOutput} from './explain.ts';
 import {OF_BUG_REPORT, recordIn} from './record-in.ts';
+import {recordOfCause} from './record-of-cause.ts';
 import {repeatAndTell} from './repeat.ts';
 
 interface BugReportOptions {
@@ -40,7 +41,7 @@ export async function bugReportCommand(
   const recorded = failedRecordIn(path);
   const [[, baseline] = []] = await buildsAt(baselinePath === undefined ? [] : [baselinePath], '--baseline');
   announce(baseline === undefined ? [] : [baseline.file]);
-  const folder = out ?? dirname(path);
+  const folder = out ?? (isFolder(given) === true ? given : dirname(path));
   requireFolder(folder, '--out');
   const smallPath = basename(path) === SMALL_FILE ? attached(path, folder) : await shrunk(recorded, path, folder);
   const small = smallPath && (await repeatAndTell(failedRecordIn(smallPath), smallPath, {runsCode: true})).record;
@@ -90,7 +91,7 @@ function recordPathOf(given: string): string {
     const small = join(dirname(given), SMALL_FILE);
     return basename(given) === RECORD_FILE && existsSync(given) && existsSync(small) ? small : given;
   }
-  const path = recordIn(given, OF_BUG_REPORT);
+  const path = recordIn(given, OF_BUG_REPORT) ?? recordOfCause(given);
   if (path !== undefined) return path;
   const causes = join(given, CAUSES_FOLDER);
   const [cause] = isFolder(causes) === true ? readdirSync(causes).sort() : [];

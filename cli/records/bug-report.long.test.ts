@@ -1,6 +1,6 @@
 // `bug-report` shrinks a run and writes its files; what is no failed run gets one line. The plan of `--as-case` fails again.
 
-import {mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
@@ -56,6 +56,15 @@ test('a run that was not shrunk becomes a report with the requests that matter',
   expect(read('o/mine-1/index.html')).toContain('KV/DeleteRange');
   expect((await etcdsim('bug-report', 'o/mine-1', '--out', 'issue')).status).toBe(0);
   expect(read('issue/small.json')).toBe(read('o/mine-1/small.json'));
+});
+
+test.runIf(isFullSweep)('the folder of a cause that is not shrunk stands for a run of that cause', async () => {
+  const campaign = ['campaign', 'healthy', '--members', '1', '--release', '3.6', '--seeds', '1..1', '--jobs', '1'];
+  await etcdsim(...campaign, '--plant', 'reject-small-requests', '--out', 'night');
+  const folder = join('night/causes', readdirSync('night/causes')[0]);
+  for (const name of ['small.json', 'run.json']) rmSync(join(folder, name), {force: true});
+  const {status, stdout} = await etcdsim('bug-report', folder, '--json');
+  expect([status, JSON.parse(stdout).report]).toEqual([0, join(folder, 'bug-report.md')]);
 });
 
 test.runIf(isFullSweep)('the command that --as-case suggests has the defect of the run', async () => {

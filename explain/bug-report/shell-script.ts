@@ -18,6 +18,7 @@ import {
   MOVED,
   PROXY,
   type Request,
+  rpcOf,
   variablesIn,
   variablesUsedBy,
 } from '../script/script.ts';
@@ -218,7 +219,9 @@ class ShellWriter {
   linesOf(action: Action, at: number): string[] {
     const isLast = at === this.actions.length - 1;
     // The verdict means nothing after a step that has failed here, but never on correct members.
-    const correct = this.script.correct[at];
+    // The request that ends a member can fail with it.
+    const isFatal = this.script.got.kind === 'exited' && at === this.actions.findLastIndex(rpcOf);
+    const correct = isFatal ? undefined : this.script.correct[at];
     const isInRounds = this.actions.slice(0, at).some((one) => one.do === 'rounds');
     const isBinding = 'binds' in action && action.binds !== undefined && !isInRounds;
     const orStop = correct?.kind === 'ok' || isBinding ? ' || cannot' : '';

@@ -1,0 +1,49 @@
+// The request that crashes a member is sent over and over, while the last fault is repeated.
+
+import {expect, test} from 'vitest';
+import {MODEL} from '../../history/engine.ts';
+import {idOf} from '../script/script.ts';
+import {raceScript} from './race-script.ts';
+import {shellScript} from './shell-script.ts';
+
+const MEMBERS = ['m1', 'm2', 'm3'];
+const initialCluster = MEMBERS.map((name) => ({name, peerUrl: `http://${name}:2380`}));
+const spec = {release: '3.7.5', flags: {}, initialCluster, initialClusterState: 'new'};
+const call = (member, rpc, request = {}) => ({do: 'call', member, rpc, request, revision: 1});
+const BEFORE = [
+  {do: 'start', starts: MEMBERS.map((member) => ({member, spec}))},
+  {do: 'identify', member: 'm2', variable: idOf('m2')},
+  call('m1', 'KV/Range', {key: 'a'}),
+  call('m2', 'Maintenance/Status'),
+];
+/** As in etcd #21966. */
+const CRASH = {
+  check: 'panic',
+  member: 'm2',
+  error: 'failed to find local ID in cluster members',
+  stack: 'go.etcd.io/etcd/api/v3/etcdserverpb._Maintenance_Status_Handler(0x1)',
+};
+
+function stepsAfter(fault) {
+  const {steps} = shellScript(raceScript([...BEFORE, fault], {calls: []}, CRASH), MODEL);
+  return steps.slice(steps.indexOf('ready m1 m2 m3') + 1).filter((line) => !/^\s*(?:#|sleep|$)/.test(line));
+}
+
+test('a member is removed once in each cluster', () => {
+  expect(stepsAfter(call('m1', 'Cluster/MemberRemove', {ID: idOf('m2')})).slice(1)).toEqual([
+    "load m2 maintenance/status '{}' --max-time 5",
+    'for round in $(seq 1); do',
+    '  retry ctl m1 member remove "$m2ID"',
+    "  crashed 'failed to find local ID in cluster members' && shows",
+    'done',
+  ]);
+});
+
+test('a partition that has lasted until the crash ends in each round', () => {
+  const steps = stepsAfter({do: 'cut', links: [['m1', 'm2']]});
+  expect(steps.slice(1, 4)).toEqual(['for round in $(seq 10); do', '  cut_links m1-m2', '  cut_links']);
+});
+
+test('a wrong answer gets no such script, because nothing would judge the responses', () => {
+  expect(raceScript(BEFORE, {calls: []}, {...CRASH, check: 'serializable-read'})).toBeUndefined();
+});
