@@ -49,8 +49,10 @@ export interface ReportParts {
 
 const VALUE_LENGTH_MAX = 200;
 const TITLE_LENGTH_MAX = 100;
+/** A message that begins like the title only repeats it. */
+const SAME_BEGINNING_LENGTH = 24;
 /** A longer block is folded. */
-const LINES_SHOWN_MAX = 16;
+const LINES_SHOWN_MAX = 20;
 
 const fenceFor = (text: string, least: number): string =>
   '`'.repeat(Math.max(least, ...[...text.matchAll(/`+/g)].map(([run]) => run.length + 1)));
@@ -115,7 +117,9 @@ export function titleOf(finding: Finding): string {
   if (check === 'model' && expectation !== undefined)
     return `Unexpected result in ${expectation.replaceAll(/[^\w/. ]/g, ' ')}`;
   const said = (finding.error ?? finding.brief ?? finding.message).replaceAll(/[\p{Cc}\s]+/gu, ' ');
-  return `${guaranteeOf(finding).title}: ${said.length > TITLE_LENGTH_MAX ? `${said.slice(0, TITLE_LENGTH_MAX)}…` : said}`;
+  const {title} = guaranteeOf(finding);
+  if (said.toLowerCase().startsWith(title.toLowerCase().slice(0, SAME_BEGINNING_LENGTH))) return title;
+  return `${title}: ${said.length > TITLE_LENGTH_MAX ? `${said.slice(0, TITLE_LENGTH_MAX)}…` : said}`;
 }
 
 /** The message follows the first colon that does not end the name of a client or proxy. */
