@@ -1,6 +1,6 @@
 // `etcdsim bisect` with a record. 3.4.23 does not deliver a compacted deletion (#18089), and 3.5.16 does.
-import {globSync, rmSync} from 'node:fs';
-import {dirname} from 'node:path';
+import {globSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {dirname, join} from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {isFullSweep} from '../../base/testing/sample.ts';
 import {newFolder} from '../testing/campaigns.ts';
@@ -19,6 +19,15 @@ test('says which releases of the model have the failure in a folder', () => {
   const record = recordOf('model');
   const {status, stdout} = etcdsim('bisect', dirname(record), '--releases', '3.5.14-3.5.17');
   expect([status, stdout]).toEqual([0, expect.stringContaining('  fails   3.5.14-3.5.15\n  passes  3.5.16-3.5.17\n')]);
+});
+
+test.runIf(isFullSweep)('lets no release pass if the record itself now fails in another way', () => {
+  const path = join(cwd, recordOf('stale'));
+  const record = JSON.parse(readFileSync(path, 'utf8'));
+  const findings = record.findings.map((one) => ({...one, check: 'linearizability', rule: 'not-linearizable'}));
+  writeFileSync(path, JSON.stringify({...record, findings, rate: {runCount: 5, failedCount: 5, situation: []}}));
+  const {status, stdout, stderr} = etcdsim('bisect', path, '--releases', '3.4.23');
+  expect([status, stdout], stderr).toEqual([3, expect.stringContaining('unknown 3.4.23: it fails with only 0 of')]);
 });
 
 test.runIf(isFullSweep)('refuses what cannot be answered', () => {
