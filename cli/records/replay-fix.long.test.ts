@@ -5,7 +5,7 @@ import {appendFileSync, cpSync, readFileSync, rmSync, writeFileSync} from 'node:
 import {join} from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {findJq, findRealBinaries} from '../../base/testing/outside.ts';
-import {sampled} from '../../base/testing/sample.ts';
+import {isFullSweep, sampled} from '../../base/testing/sample.ts';
 import {newFolder} from '../testing/campaigns.ts';
 import {COMPACTED_DELETION as PLAN} from '../testing/compacted-deletion.ts';
 import {etcdsim} from '../testing/stored.ts';
@@ -48,6 +48,13 @@ describe.runIf(broken !== undefined && fixed !== undefined)('a failure of a bina
     const {verdict, record} = JSON.parse(stdout);
     expect([status, verdict]).toEqual([1, 'still-fails']);
     expect(await etcdsim('replay', record)).toMatchObject({status: 1, stdout: expect.stringContaining('as recorded')});
+  });
+
+  test.runIf(isFullSweep)('is not fixed in a build with the bug, if etcdsim now gives it another finding', async () => {
+    const findings = small().findings.map((one) => ({...one, check: 'linearizability', rule: 'not-linearizable'}));
+    writeFileSync('stale.json', JSON.stringify({...small(), findings}));
+    const {stdout} = await etcdsim('replay', 'stale.json', '--binary', 'other', '--json');
+    expect(JSON.parse(stdout).verdict).toBe('undecided');
   });
 
   test('is undecided if the runs miss its situation, and git bisect then skips the commit', () => {

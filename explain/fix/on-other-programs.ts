@@ -13,7 +13,7 @@ import {codeOfPlaces, type FoundPlaces, findPlaces, heldPlacesOf, lostPlace} fro
 import {withReplacement} from './other-build.ts';
 import {PASSES_MAX, passesNeeded} from './rate.ts';
 import {areProgramsAtHand} from './record-programs.ts';
-import {measuredRate, type RecordedRun, type RecordOptions} from './recorded-failure.ts';
+import {measuredRate, type RecordedRun, type RecordOptions, reproductionOf} from './recorded-failure.ts';
 import type {Replacement} from './replace-programs.ts';
 import type {FixAnswer} from './try-fix.ts';
 
@@ -58,8 +58,17 @@ export async function rateOf(
   options: RecordOptions,
 ): Promise<RunRecord['rate']> {
   const stored = isChanged(recorded) ? undefined : recorded.rate;
-  if ((stored !== undefined && passesNeeded(stored) < PASSES_MAX) || !areProgramsAtHand(recorded)) return stored;
-  return measuredRate({...withOwnPrograms(recorded, replacement, options.place), rate: undefined}, options);
+  if (!areProgramsAtHand(recorded)) return stored;
+  const own = {...withOwnPrograms(recorded, replacement, options.place), rate: undefined};
+  const isEnough = stored !== undefined && passesNeeded(stored) < PASSES_MAX;
+  return isEnough && (await failsAsRecorded(own, options)) ? stored : measuredRate(own, options);
+}
+
+/** A later etcdsim can give the same bug another finding. By the stored rate, each build with the bug would then pass. */
+async function failsAsRecorded(record: RunRecord, options: RecordOptions): Promise<boolean> {
+  const reproduction = await reproductionOf([record], options);
+  const runs = await reproduction.run(record.seed, false);
+  return runs.some(({findings}) => findings.some(reproduction.isSame));
 }
 
 /** A case starts its programs by their paths, where the new ones may be by now. */

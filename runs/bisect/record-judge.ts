@@ -68,18 +68,8 @@ export class RecordJudge {
   /** It measures how often the record fails, unless that says so itself. Throws InputError. */
   static async open(record: RunRecord, path: string): Promise<RecordJudge> {
     const judge = new RecordJudge(record, path);
-    const rated = (await judge.isStale()) ? {...record, rate: undefined} : record;
-    judge.rate = await rateOf(rated, judge.own, judge.options);
+    judge.rate = await rateOf(record, judge.own, judge.options);
     return judge;
-  }
-
-  /** A later etcdsim can give the same bug another finding. Each build with the bug would then seem to pass. */
-  private async isStale(): Promise<boolean> {
-    const {record, own, options} = this;
-    if (record.rate === undefined || !areProgramsAtHand(record)) return false;
-    const reproduction = await reproductionOf([withOwnPrograms(record, own, options.place)], options);
-    const runs = await reproduction.run(record.seed, false);
-    return !runs.some(({findings}) => findings.some(reproduction.isSame));
   }
 
   /** Without the recorded build, it is known only once another build has shown the failure. */
