@@ -11,8 +11,8 @@ const OF_MACHINE = ['findShared', 'hasNamespaces'];
 /** What each stage installs; see needs_of in .ci/run. A test is in the first one that has all that it needs. */
 const STAGES: Readonly<Record<string, readonly string[]>> = {
   commands: [],
-  pages: ['findChromium'],
   'old-etcd': [...OLD, 'findJq'],
+  pages: [...OLD, 'findChromium'],
   'new-etcd': NEW,
   go: [...NEW, 'findGo', 'findCompiler', 'findNewestGo', 'findDelve'],
   services: [
