@@ -67,7 +67,7 @@ function causeRow(cause: ReportedCause, report: CampaignReport): HTMLElement {
       {class: 'what'},
       h('span', {class: `severity ${severity}`}, severity),
       h('h3', {}, link(page, title)),
-      note(dotted(regressionText(cause), cause.conditions)),
+      note(dotted(regressionText(cause), cause.conditions ?? '')),
       h(
         'p',
         {class: 'note'},
