@@ -18,9 +18,16 @@ function rangeText({without, first, range, pullRequest}: ReportedRegression): st
     : `the change from build ${from} to build ${to}`;
 }
 
-/** A line without a full stop. Empty: it is no regression. */
+/** Sentences, without the last full stop. Empty: it is no regression. */
 export function regressionText({regression}: ReportedCause): string {
   if (regression === undefined) return '';
+  const releases = Object.entries(regression.inReleases ?? {}).map(
+    ([name, hasIt]) => `${hasIt ? 'Also' : 'Not'} in ${name}`,
+  );
+  return [originText(regression), ...releases].join('. ');
+}
+
+function originText(regression: ReportedRegression): string {
   const {functions, commit, subject = '', whyNoCommit} = regression;
   if (commit !== undefined) return `It came with ${commitText({...regression, commit, subject})}`;
   const executed = functions.length === 0 ? '' : `; it executes the changed ${someOf(functions, FUNCTIONS_SHOWN)}`;

@@ -38,6 +38,8 @@ export interface ReportedRegression extends Bisected {
   readonly first: NamedBuild;
   /** Those that differ between the two, and that its reproduction executes. */
   readonly functions: readonly string[];
+  /** Whether the older releases of the campaign have it. One without an answer is left out. */
+  readonly inReleases?: Readonly<Record<string, boolean>> | undefined;
   /** With the build that lacks it. */
   readonly comparison?: BaselineComparison | undefined;
 }

@@ -163,7 +163,9 @@ export async function doCauseTask(task: CauseTask): Promise<CauseAnswer> {
 
 async function tryRun(record: RunRecord, secret: Finding | undefined, task: TrialTask): Promise<Tried> {
   const {run, isQuick, builds, partedUs, subject} = task;
-  const tried = await tryBuilds(task, (baseline) => {
+  // Which releases have a vulnerability is withheld too.
+  const question = secret === undefined ? task : {...task, releases: []};
+  const tried = await tryBuilds(question, (baseline) => {
     const one = {run, isQuick, baseline, ...(baseline === builds[0] && {partedUs, subject})};
     return secret === undefined ? compareRun(record, one) : compareWithheld(record, secret, one);
   });

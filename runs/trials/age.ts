@@ -41,7 +41,21 @@ function boundsOf(trials: readonly Trial[], timeline: Timeline): [without: Trial
   return [without, own.filter(shows('present')).find((one) => timeline.isBefore(without.build, one.build))];
 }
 
-function regressionIn(without: Trial, first: Trial | undefined, timeline: Timeline): ReportedRegression {
+const inTimeline = (trials: readonly Trial[]): Trial[] => trials.filter(({release}) => release === undefined);
+
+/** The rows that say whether an older release has the failure of this one. */
+const ofReleases = (trials: readonly Trial[], without: Trial | undefined): Trial[] =>
+  trials.filter(
+    (one) => one.release !== undefined && one.reproduction === without?.reproduction && presenceIn(one) !== 'unknown',
+  );
+
+function regressionIn(
+  trials: readonly Trial[],
+  without: Trial,
+  first: Trial | undefined,
+  timeline: Timeline,
+): ReportedRegression {
+  const releases = ofReleases(trials, without).map((one) => [one.release, presenceIn(one) === 'present']);
   const named = (build: string) =>
     BUILD_NAME.parse(must(timeline.nameOf(build), 'the timeline has the builds of the table'));
   return {
@@ -49,15 +63,17 @@ function regressionIn(without: Trial, first: Trial | undefined, timeline: Timeli
     first: named(first?.build ?? without.witness ?? timeline.tonight),
     functions: without.executed ?? [],
     comparison: comparisonIn(without),
+    ...(releases.length > 0 && {inReleases: Object.fromEntries(releases)}),
   };
 }
 
 /** Undefined: it is no regression, and there is no earlier build, or no build is known to have it. */
 export function ageOf(all: readonly Trial[], timeline: Timeline): Age | undefined {
-  const trials = sinceLastFix(all);
+  const open = sinceLastFix(all);
+  const trials = inTimeline(open);
   const [without, first] = boundsOf(trials, timeline);
   if (without !== undefined)
-    return {verdict: 'regression', regression: regressionIn(without, first, timeline), trial: without};
+    return {verdict: 'regression', regression: regressionIn(open, without, first, timeline), trial: without};
   const {horizon, tonight} = timeline;
   const oldest = oldestFirst(trials, timeline).find(({build}) => presence(trials, build) === 'present');
   if (horizon === undefined || oldest === undefined) return undefined;
@@ -72,15 +88,23 @@ export function ageOf(all: readonly Trial[], timeline: Timeline): Age | undefine
 }
 
 /**
- * The rows that a later night needs, so that the table does not grow with the nights: the bounds of a regression, the
+ * The rows that a later night needs, so that the table does not grow with the nights: the bounds and releases of a regression, the
  * oldest build with the bug, and the last trial that an older build has left undecided.
  */
 export function rowsToKeep(all: readonly Trial[], timeline: Timeline): Trial[] {
-  const trials = sinceLastFix(all);
+  const open = sinceLastFix(all);
+  const trials = inTimeline(open);
   const oldest = oldestFirst(trials, timeline).find(shows('present'));
   const isOlder = ({build}: Trial): boolean => oldest === undefined || timeline.isBefore(build, oldest.build);
-  const needed = [...boundsOf(trials, timeline), oldest, trials.findLast((one) => hasRun(one) && isOlder(one))];
-  return trials
+  const [without, first] = boundsOf(trials, timeline);
+  const needed = [
+    without,
+    first,
+    ...ofReleases(open, without),
+    oldest,
+    trials.findLast((one) => hasRun(one) && isOlder(one)),
+  ];
+  return open
     .filter((one) => needed.includes(one))
     .map(({changed: _, ...one}) => (one.pairs === undefined ? one : {witness: timeline.tonight, ...one}));
 }

@@ -60,9 +60,11 @@ export class TrialTable {
     if (spec.past === undefined) return before.length > 0 || groups.length === 0 ? before : [sightingOn(LONG_AGO)];
     const seen = groups.length === 0 ? [] : [sightingOn(timeline.tonight)];
     const tonight = groups.flatMap((group) => trialsOfGroup(group, spec));
-    const found = [...before, ...tonight].filter((one) => presenceIn(one) === 'present');
+    const found = [...before, ...tonight].filter((one) => one.release === undefined && presenceIn(one) === 'present');
     const isLuck = (trial: Trial): boolean =>
-      presenceIn(trial) === 'absent' && found.some(({build}) => !timeline.isBefore(trial.build, build));
+      trial.release === undefined &&
+      presenceIn(trial) === 'absent' &&
+      found.some(({build}) => !timeline.isBefore(trial.build, build));
     return [...before, ...seen, ...(groups.some(hasExactName) ? tonight.filter((one) => !isLuck(one)) : tonight)];
   }
 

@@ -37,6 +37,14 @@ interface Attempt {
 /** A night has many more causes than a review, so only so many runs of each get a quick trial. */
 const QUICK_IN_NIGHT_MAX = 3;
 
+/** None for an upgrade, which has them among its members already. */
+function olderReleasesFor({releases}: KeptRun, {overrides}: CampaignSpec): EarlierBuild[] {
+  const all = Object.entries(buildsIn(overrides) ?? {});
+  const [replaces] = all.at(-1) ?? [];
+  if (replaces === undefined || releases.some((one) => one !== replaces)) return [];
+  return all.slice(0, -1).map(([release, build]) => ({build, release, replaces, name: build}));
+}
+
 export class TrialTasks {
   private readonly campaign: Campaign;
   private readonly causes: Causes;
@@ -133,7 +141,7 @@ export class TrialTasks {
       known: run.twinVerdict && bySameSeed(run.twinVerdict, run.difference),
       partedUs: run.partedUs,
       subject: hasExperiments && canExperiment ? subjectOf(spec, local) : undefined,
-      ...(!isReview(spec) && {locates: {changed: spec.baseline?.changed}}),
+      ...(!isReview(spec) && {releases: olderReleasesFor(run, spec), locates: {changed: spec.baseline?.changed}}),
     };
   }
 

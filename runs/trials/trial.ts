@@ -34,6 +34,8 @@ export const trialSchema = z.object({
   reproduction: z.string(),
   /** See idOf(); or LONG_AGO. */
   build: z.string(),
+  /** The version of the build, if it is an older release that the campaign was given. Such a build is not in the timeline. */
+  release: z.string().optional(),
   /** The outcomes of the same seeds on this build and on the witness. */
   pairs: pairsSchema.optional(),
   /** The later build on which the run was found. Absent: the build of this campaign. */

@@ -1,6 +1,7 @@
 import {expect, test} from 'vitest';
+import {regressionText} from '../../reports/campaign/age-words.ts';
 import {NEW, OLD, RARE} from '../testing/trials.ts';
-import {ageOf} from './age.ts';
+import {ageOf, rowsToKeep} from './age.ts';
 import {Timeline} from './timeline.ts';
 import {sightingOn} from './trial.ts';
 import {tryBuilds} from './try-builds.ts';
@@ -29,4 +30,16 @@ test.each([
   ['ou', ['undecided', true, '01']],
 ])('the builds %s', async (letters, expected) => {
   expect(await verdictOf(letters)).toEqual(expected);
+});
+
+test.each([
+  [NEW, [OLD, RARE, NEW], 'It came with the change from build last to build tonight. Also in 3.5.0. Not in 3.7.0'],
+  [OLD, [NEW], ''],
+])('older releases are tried only for a regression, and change no verdict: %#', async (comparison, older, expected) => {
+  const builds = [{name: named('last'), comparison}];
+  const releases = older.map((one, at) => ({name: {sha256: `old ${at}`, version: `3.${5 + at}.0`}, comparison: one}));
+  const {trials} = await tryBuilds({reproduction: 'run', builds, releases}, async (one) => one);
+  const timeline = new Timeline([], {past: {build: named('tonight'), earlier: [named('last')]}});
+  expect(trials).toHaveLength(expected === '' ? 1 : 4);
+  expect(regressionText(ageOf(rowsToKeep(trials, timeline), timeline))).toBe(expected);
 });

@@ -9,7 +9,7 @@ import type {TestedBuild} from '../baseline/change/change.ts';
 import {changeOf, compareBuilds} from '../baseline/change/changed-functions.ts';
 import type {Compared} from '../baseline/runs/compare-failure.ts';
 import type {Baseline} from '../baseline/runs/paired-runs.ts';
-import {presence} from './presence.ts';
+import {presence, presenceIn} from './presence.ts';
 import {idOf, type Trial, trialOf} from './trial.ts';
 
 export interface EarlierBuild extends Baseline {
@@ -22,6 +22,8 @@ export interface Question {
   readonly reproduction: string;
   /** At least one; the newest first. */
   readonly builds: readonly EarlierBuild[];
+  /** The older releases of a night. They say whether users have a regression too. */
+  readonly releases?: readonly EarlierBuild[] | undefined;
   /** What the same seed has shown on the newest. */
   readonly known?: BaselineComparison | undefined;
   /** Present if a regression gets its functions. `changed`: since the newest build, if they are known. */
@@ -44,13 +46,18 @@ export async function tryBuilds(
   question: Question,
   compare: (build: EarlierBuild) => Promise<Compared>,
 ): Promise<Tried> {
-  const {reproduction, builds, known} = question;
+  const {reproduction, builds, releases = [], known} = question;
   const trials: Trial[] = [];
   let reduced: Tried['reduced'];
   for (let build = builds[0]; build !== undefined; build = nextBuild(builds, trials)) {
     const compared: Compared = build === builds[0] && known !== undefined ? {comparison: known} : await compare(build);
     trials.push(trialOf(reproduction, idOf(build.name), compared.comparison));
     reduced ??= compared.reduced;
+  }
+  const isRegression = trials.some((one) => presenceIn(one) === 'absent');
+  for (const release of isRegression ? releases : []) {
+    const {comparison} = await compare(release);
+    trials.push({...trialOf(reproduction, idOf(release.name), comparison), release: release.name.version});
   }
   return {trials, reduced};
 }
@@ -72,5 +79,7 @@ export async function withFunctions(
   const changed = [...(known ?? changeOf(pair, compareBuilds(pair.build, pair.baseline)).changed)];
   const {functions = [], calls = {}} = await withCoverage(changed, async () => playRecord(record, place));
   const executed = changedPlaces(tonight, changed, [...functions, ...Object.keys(calls)]).map(({name}) => name);
-  return trials.map((one) => (one.build === idOf(without.name) ? {...one, changed, executed} : one));
+  return trials.map((one) =>
+    one.build === idOf(without.name) && one.release === undefined ? {...one, changed, executed} : one,
+  );
 }
