@@ -23,15 +23,16 @@ export interface Baseline {
 
 const named = (build: Build): string => `etcd ${nameOfBuild(build)}`;
 
-/** `overrides`: those of `--binary`. Throws InputError. */
+/** `overrides`: those of `--binary`. `testedRelease`: of the one that it is compared with, if that is known. Throws InputError. */
 export function baselineOf(
   [release, build]: readonly [string, Build],
   overrides: readonly PlanOverride[],
   diff?: readonly FileDiff[],
+  testedRelease: string = release,
 ): Baseline {
   const builds = must(buildsIn(overrides), 'a baseline comes with --binary');
   // Older binaries are only the start of upgrades.
-  const replaces = release in builds ? release : must(Object.keys(builds).at(-1), 'there is a build');
+  const replaces = testedRelease in builds ? testedRelease : must(Object.keys(builds).at(-1), 'there is a build');
   const tested = must(builds[replaces], 'it is one of the builds');
   requireSameDetector(tested, build);
   const compared = compareBuilds(tested, build);

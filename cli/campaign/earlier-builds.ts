@@ -72,7 +72,10 @@ export async function earlierBuildsOf(night: Night): Promise<EarlierBuilds | und
   const since = (build: BuildName | undefined): Change | undefined => changeSince(build, checkout, notes);
   const day = isSameBuild ? undefined : since(newest?.name);
   const diff = day && day.diff.length > 0 ? readDiff(day.diff.toString(), `the change since ${day.base}`) : undefined;
-  const baseline = isSameBuild ? undefined : newest && baselineOf([newest.release, newest.build], overrides, diff);
+  // The last night's release can be among tonight's older binaries, and must not be compared with itself.
+  const baseline = isSameBuild
+    ? undefined
+    : newest && baselineOf([newest.release, newest.build], overrides, diff, replaces);
   // A cause can be found some nights after its commit, for as long as a build without it is kept.
   const all = builds.length === 1 && !isSameBuild ? day : since(builds.at(-1)?.name);
   const accepts = acceptsIn((all ?? day)?.commits ?? [], notes);

@@ -6,8 +6,12 @@ import {join} from 'node:path';
 import {describe, expect, onTestFinished, test} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
 import {isFullSweep} from '../../base/testing/sample.ts';
+import {buildsIn} from '../../history/overrides.ts';
+import {keepInState} from '../../runs/state/kept-builds.ts';
+import {useBinaries} from '../options/binary-option.ts';
 import {newFolder} from '../testing/campaigns.ts';
 import {COMPACTED_DELETION} from '../testing/compacted-deletion.ts';
+import {earlierBuildsOf} from './earlier-builds.ts';
 
 const RELEASES = {good: '3.5.16', bad: '3.4.23'};
 const folders = Object.fromEntries(Object.entries(RELEASES).map(([name, one]) => [name, findRealBinaries().get(one)]));
@@ -98,3 +102,15 @@ describe.runIf(!Object.values(folders).includes(undefined))('a night on a binary
     expect(stdout).not.toMatch(/REGRESSION|baseline/);
   });
 });
+
+test.runIf(!Object.values(folders).includes(undefined))(
+  'the last build is the baseline of the newest binary, also if it is given as the older one',
+  async () => {
+    const {cwd} = newNights();
+    const overrides = await useBinaries([folders.bad, folders.good]);
+    const old = buildsIn(overrides)[RELEASES.bad];
+    keepInState(cwd, old, old, 'last');
+    const {baseline} = await earlierBuildsOf({state: cwd, mayExecute: true, id: 'tonight', overrides});
+    expect(baseline.inSpec).toMatchObject({release: RELEASES.bad, replaces: RELEASES.good});
+  },
+);
