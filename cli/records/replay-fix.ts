@@ -14,7 +14,7 @@ import {
 } from '../../explain/fix/on-other-programs.ts';
 import {withReplacement} from '../../explain/fix/other-build.ts';
 import {isOldFailure, type OtherFailure, OtherFailures} from '../../explain/fix/other-failures.ts';
-import {PASSES_MAX, passesNeeded} from '../../explain/fix/rate.ts';
+import {PASSES_MAX, passesNeeded} from '../../explain/fix/presence.ts';
 import {areProgramsAtHand} from '../../explain/fix/record-programs.ts';
 import {type RecordedRun, type RecordOptions, reproductionOf} from '../../explain/fix/recorded-failure.ts';
 import {nameOf, type Replacement} from '../../explain/fix/replace-programs.ts';

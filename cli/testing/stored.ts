@@ -68,7 +68,7 @@ export function unpackArchive(archive: string): (name: string) => string {
 export function contentsOf(path: string): object {
   const {format, formatVersion, ...contents} = jsonIn(path);
   const hasVerdicts = formatVersion === 1 && ['etcdsim-state', 'etcdsim-causes'].includes(format);
-  return hasVerdicts ? {...contents, causes: contents.causes.map(withoutVerdicts)} : contents;
+  return hasVerdicts ? {...withoutVerdicts(contents), causes: contents.causes.map(withoutVerdicts)} : contents;
 }
 
 export const jsonIn = (path: string) => JSON.parse(readFileSync(path, 'utf8'));
@@ -101,6 +101,6 @@ export async function etcdsim(...args: string[]) {
 const withoutVerdicts = (cause: object): object =>
   Object.fromEntries(
     Object.entries(cause).filter(
-      ([key]) => !['comparison', 'age', 'regression', 'isUndated', 'isUntried'].includes(key),
+      ([key]) => !['comparison', 'age', 'regression', 'isUndated', 'isUntried', 'fixes'].includes(key),
     ),
   );

@@ -11,7 +11,7 @@ import {mainFinding} from '../cause/failure.ts';
 import {isChanged} from '../repeat/code-commit.ts';
 import {codeOfPlaces, type FoundPlaces, findPlaces, heldPlacesOf, lostPlace} from './moved-places.ts';
 import {withReplacement} from './other-build.ts';
-import {PASSES_MAX, passesNeeded} from './rate.ts';
+import {PASSES_MAX, passesNeeded} from './presence.ts';
 import {areProgramsAtHand} from './record-programs.ts';
 import {measuredRate, type RecordedRun, type RecordOptions, reproductionOf} from './recorded-failure.ts';
 import type {Replacement} from './replace-programs.ts';

@@ -1,5 +1,5 @@
 // explain/fix/try-fix.ts: the one answer to "is it fixed?", for `replay --binary` and for the open causes of a campaign.
-// Guarantee: `fixed` needs so many passes that luck is ruled out (rate.ts), and only a run that gets into the situation of the failure passes.
+// Guarantee: `fixed` needs so many passes that luck is ruled out (presence.ts), and only a run that gets into the situation of the failure passes.
 
 import type {Finding} from '../../history/findings/finding.ts';
 import {describePart, hasPart, type Situation} from '../../history/situation.ts';

@@ -1,12 +1,13 @@
 // runs/bisect/commit-judge.ts: whether a commit has the failure of a record. It builds the commit, and logs each answer.
 import {must} from '../../base/assert.ts';
 import {printable} from '../../base/printable.ts';
+import type {Presence} from '../../explain/fix/presence.ts';
 import {releasesRunIn} from '../../explain/fix/record-programs.ts';
 import {buildsIn} from '../../history/overrides.ts';
 import {shortHash} from '../../reports/campaign/guilty-commit.ts';
 import {minorOf} from '../../server-core/release/release.ts';
 import type {CommitBuilds} from './commit-builds.ts';
-import type {CommitQuestion, Presence} from './find-commit.ts';
+import type {CommitQuestion} from './find-commit.ts';
 import type {Judgement, RecordJudge} from './record-judge.ts';
 
 const WORDS: Readonly<Record<Presence, string>> = {present: 'fails', absent: 'passes', unknown: 'is skipped'};

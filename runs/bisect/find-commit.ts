@@ -2,13 +2,11 @@
 // first, and then among the commits of one merge, because the commits of an unfinished pull request often do not work.
 // Guarantee: a commit is named only if it and each of its parents were judged, and the absence of the failure twice.
 import {must} from '../../base/assert.ts';
+import type {Presence} from '../../explain/fix/presence.ts';
 import {type NamedCommit, shortHash} from '../../reports/campaign/guilty-commit.ts';
 import {counted} from '../../reports/format.ts';
 import {describeCommit, pullRequestOf} from './describe-commit.ts';
 import {isShallowClone, lineTo, parentsOf, requireRange, UNSHALLOW} from './history.ts';
-
-/** A commit that does not build, or fails in another way, is `unknown`. */
-export type Presence = 'present' | 'absent' | 'unknown';
 
 export interface CommitQuestion {
   readonly repository: string;
@@ -16,7 +14,10 @@ export interface CommitQuestion {
   readonly from: string;
   readonly to: string;
   readonly sought?: 'brought' | 'fixed';
-  /** A race can pass by luck. So the answer `absent` is asked for again before anything rests on it, and needs new runs. */
+  /**
+   * A commit that does not build, or fails in another way, is `unknown`. A race can pass by luck. So the answer `absent` is
+   * asked for again before anything rests on it, and needs new runs.
+   */
   readonly judge: (commit: string, purpose: 'step' | 'confirmation') => Promise<Presence>;
   /** Why no further commit may be judged. */
   readonly whyOver?: () => string | undefined;

@@ -15,7 +15,8 @@ import {
 } from '../../explain/fix/on-other-programs.ts';
 import {type OtherRelease, withReplacement} from '../../explain/fix/other-build.ts';
 import {isOldFailure, type OtherFailure, OtherFailures} from '../../explain/fix/other-failures.ts';
-import {PASSES_MAX, passesNeeded} from '../../explain/fix/rate.ts';
+import type {Presence} from '../../explain/fix/presence.ts';
+import {PASSES_MAX, passesNeeded} from '../../explain/fix/presence.ts';
 import {areProgramsAtHand, programsOf, releasesRunIn, startedIn} from '../../explain/fix/record-programs.ts';
 import {measuredRate, type RecordOptions, reproductionOf} from '../../explain/fix/recorded-failure.ts';
 import {nameOf, type Replacement, replacePrograms} from '../../explain/fix/replace-programs.ts';
@@ -25,7 +26,6 @@ import {exactSymptomOf} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {listed} from '../../reports/format.ts';
 import {minorOf} from '../../server-core/release/release.ts';
-import type {Presence} from './find-commit.ts';
 
 export interface Judgement {
   readonly presence: Presence;

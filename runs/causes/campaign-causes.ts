@@ -12,7 +12,7 @@ import type {AcceptedFailures} from '../results/accepted-failures.ts';
 import {isWithheld} from '../secrecy/withhold.ts';
 import {isReview} from '../spec.ts';
 import type {Replayed, ReplayTask} from '../state/replay.ts';
-import {replayTasks, standingCauses} from '../state/replay-tasks.ts';
+import {standingCauses} from '../state/replay-tasks.ts';
 import type {State} from '../state/state.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
 import {isFinal} from '../trials/review.ts';
@@ -22,7 +22,6 @@ import {blamedFinding, countedAs, namedFor, nameOfRun, nameWithoutIntermediary, 
 import {isOpen} from './entries.ts';
 import {canContinue, type Explained, Explanations} from './explanations.ts';
 import {FirstLooks} from './first-looks.ts';
-import {Fixes} from './fixes.ts';
 import type {Found, Group, KeptRun, Replay} from './found.ts';
 import {fromShards} from './from-shards.ts';
 import {
@@ -40,13 +39,14 @@ import {keptRunsOf} from './kept-runs.ts';
 import {laterChangesFor} from './later-changes.ts';
 import {LikelyTriggers} from './likely-triggers.ts';
 import {shortNameOf} from './names.ts';
+import {ReplayQueue} from './replay-queue.ts';
 import {type RunSource, type Sources, sourceOf} from './run-source.ts';
 import {SameBugs} from './same-bugs.ts';
 import {saveCauses} from './save-causes.ts';
 import {saveReplay} from './save-replay.ts';
 import type {CauseAnswer, CauseTask, ExplainTask} from './tasks.ts';
 import {secondsToExplain, type Turns} from './turns.ts';
-import {ExplanationOrder, partsForReplay} from './worst-first.ts';
+import {ExplanationOrder} from './worst-first.ts';
 
 export interface CausesOptions extends Sources, Pick<PagesOptions, 'changes'>, FailRules {
   /** The name of the program, for commands. */
@@ -70,7 +70,6 @@ export class CampaignCauses {
   private readonly options: CausesOptions;
   private readonly causes = new Map<string, Group>();
   private readonly waiting = new Map<string, Group>();
-  private readonly replays = new Map<string, Replay>();
   private readonly decided = new Map<string, readonly [name: string, hasOther: boolean]>();
   /** Runs whose experiment has started, and causes whose explanation has. Neither is tried twice. */
   private readonly tried = new WeakSet<KeptRun | Group>();
@@ -80,10 +79,7 @@ export class CampaignCauses {
   /** See Found. */
   private readonly standing: Group[];
   private readonly pages: PagesToShow;
-  private readonly toReplay: ReplayTask[];
-  private readonly fixes: Fixes;
-  /** The open causes that this campaign or its shards should replay. */
-  private readonly dueReplays: readonly string[];
+  private readonly queue: ReplayQueue;
   private readonly explanations: Explanations;
   private readonly sameBugs: SameBugs;
   private readonly order: ExplanationOrder;
@@ -91,8 +87,10 @@ export class CampaignCauses {
 
   constructor(options: CausesOptions) {
     this.options = options;
+    const saved = (options.saved ?? []).flatMap((one) => one ?? []);
+    this.queue = new ReplayQueue(options, saved);
     this.explanations = new Explanations(options);
-    this.trials = new TrialTasks(options, {sourceOf: (run) => this.sourceOf(run), replays: this.replays});
+    this.trials = new TrialTasks(options, {sourceOf: (run) => this.sourceOf(run), replays: this.queue.replays});
     this.order = new ExplanationOrder((group) => this.trials.isRegression(group));
     this.standing = standingCauses(options).map(({name, publicBug}) => ({name, publicBug, counts: [], runs: []}));
     for (const group of this.standing) this.explanations.reuse(group);
@@ -100,7 +98,6 @@ export class CampaignCauses {
     const {jobOf: jobOfRun, spec} = options;
     this.triggers = spec.past && jobOfRun && new LikelyTriggers((run) => planOf(run.scenario, jobOfRun(run)));
     this.firstLooks = new FirstLooks(options, (run) => this.sourceOf(run));
-    const saved = (options.saved ?? []).flatMap((one) => one ?? []);
     // A continued campaign resumes the work that was ended; a merge cannot.
     if (options.local === undefined) this.endedBy = saved.find(({endedBy}) => endedBy)?.endedBy;
     const groups = saved.flatMap(({causes}) => causes).sort((a, b) => evidenceOf(b) - evidenceOf(a));
@@ -111,24 +108,17 @@ export class CampaignCauses {
       diagnosis?.isUndecided !== true && (explanation !== undefined || !renamed.includes(name));
     for (const [key, name, hasOther] of saved.flatMap(({decided}) => decided))
       if (isNamedForGood(groupIn(this.causes, name))) this.decided.set(key, [name, hasOther]);
-    for (const replay of saved.flatMap(({replays}) => replays))
-      if (!this.replays.has(replay.name)) this.addReplay(replay, {isQuiet: true});
+    for (const replay of this.queue.replays.values()) this.addReplay(replay, {isQuiet: true});
     this.pages = new PagesToShow(options, {
       isWanted: (group) => this.hasUnacceptedRun(group) && !group.counts.some(({like}) => isWithheld(like.finding)),
       comparisonOf: (group) => this.trials.comparisonOf(group),
       decidedBy: (group) => this.trials.decidedBy(group)?.run,
       sourceOf: (run) => this.sourceOf(run),
     });
-    this.fixes = new Fixes(options, saved);
-    this.toReplay = replayTasks(options).filter(({name}) => !this.replays.has(name));
-    this.dueReplays =
-      options.local === undefined
-        ? saved.flatMap(({unreplayed = []}) => unreplayed)
-        : this.toReplay.filter(({isResolved}) => !isResolved).map(({name}) => name);
   }
 
   get isReplaying(): boolean {
-    return this.toReplay.length > 0 || [...this.running.keys()].some(({kind}) => kind === 'replay');
+    return this.queue.hasReplays || [...this.running.keys()].some(({kind}) => kind === 'replay');
   }
 
   /** The causes that are not accepted, without differences from the model that nothing explains. */
@@ -158,10 +148,8 @@ export class CampaignCauses {
     return {
       causes: filled(this.causes),
       waiting: filled(this.waiting),
-      replays: [...this.replays.values()],
       ...(this.standing.length > 0 && {standing: this.standing}),
-      ...this.fixes.found,
-      unreplayed: this.dueReplays.filter((name) => !this.replays.has(name)),
+      ...this.queue.found,
       decided: [...this.decided].map(([key, decision]) => [key, ...decision]),
       ...this.pages.found,
       endedBy: this.endedBy,
@@ -189,7 +177,7 @@ export class CampaignCauses {
    */
   take(secondsLeft: number, turns: Turns & {readonly isEarly?: boolean} = {}): CauseTask | undefined {
     const {explains = true, compares = explains, isEarly = false} = turns;
-    const replay = this.fixes.next(turns) ?? this.nextReplay(secondsLeft, turns);
+    const replay = this.queue.next(secondsLeft, turns);
     const isSorting = [...this.running.keys()].some(
       ({kind}) => !['explain', 'show', 'describe', 'recognise'].includes(kind),
     );
@@ -226,7 +214,7 @@ export class CampaignCauses {
       // A continuation makes the replays that have no answer.
       if (answer?.kind === 'replay') this.finishReplay(task, answer);
       else if (answer?.kind === 'none') this.addReplay({name: task.name, result: 'not-run', why: answer.why});
-    } else if (task.kind === 'fix' && answer?.kind === 'fix') this.fixes.finish(task, answer.isFixed);
+    } else if (task.kind === 'fix' && answer?.kind === 'trial') this.queue.finishFix(task, answer.trials);
     else if (task.kind === 'show') this.pages.finish(task, answer?.kind === 'show');
     else if (task.kind === 'describe' && answer?.kind === 'describe')
       groupIn(this.causes, task.name).firstPage = answer.firstPage;
@@ -287,7 +275,7 @@ export class CampaignCauses {
     const isFirst = group.counts.length === 0;
     countIn(group, {like: run, count: 1});
     keepIn(group, [run]);
-    if (isFirst && this.replays.get(name)?.result !== 'passes') this.explanations.reuse(group);
+    if (isFirst && this.queue.replays.get(name)?.result !== 'passes') this.explanations.reuse(group);
     if (isFirst) this.sameBugs.recall(group);
     if (isFirst && !isQuiet) this.options.onCause?.(name);
   }
@@ -354,14 +342,6 @@ export class CampaignCauses {
     return undefined;
   }
 
-  private nextReplay(secondsLeft: number, {replaySeconds = Number.POSITIVE_INFINITY}: Turns): ReplayTask | undefined {
-    // The replay of a regression decides the verdict, so it waits for no turn.
-    const task = replaySeconds > 0 || this.toReplay[0]?.isRegression === true ? this.toReplay.shift() : undefined;
-    if (task === undefined || !Number.isFinite(replaySeconds)) return task;
-    // A replay that the time limit ends has no result at all.
-    return {...task, secondsMax: Math.min(replaySeconds / partsForReplay(task, this.toReplay), secondsLeft / 2)};
-  }
-
   private nextExplanation(
     isWanted: (group: Group) => boolean,
     secondsLeft: number,
@@ -410,7 +390,7 @@ export class CampaignCauses {
     // Only the shard that has replayed it continues it.
     return (
       group.explanation === undefined ||
-      (!expectsCauses && this.replays.has(group.name) && canContinue(group.explanation, spec))
+      (!expectsCauses && this.queue.replays.has(group.name) && canContinue(group.explanation, spec))
     );
   }
 
@@ -457,7 +437,7 @@ export class CampaignCauses {
 
   /** A replay that fails needs an experiment like any run: on tonight's release, it can fail for another reason. */
   private addReplay(replay: Replay, {isQuiet = false} = {}): void {
-    this.replays.set(replay.name, replay);
+    this.queue.replays.set(replay.name, replay);
     if (replay.failed === undefined) return;
     const isAccepted =
       replay.failed.isAccepted ||

@@ -197,8 +197,8 @@ const found = z.object({
   standing: z.array(group).optional(),
   /** The open causes for whose replay there was no time. */
   unreplayed: z.array(nameSchema).optional(),
-  /** Of a review: the known bugs and open causes that were tried on both builds, and whether the change fixes each. */
-  fixes: z.array(z.tuple([z.string(), z.boolean()])).optional(),
+  /** Of a review: the known bugs and open causes that were tried on both builds, each with its rows for the tested build. */
+  fixes: z.array(z.tuple([z.string(), z.array(trialSchema)])).optional(),
   /** How many more have got no answer. */
   untriedFixCount: z.number().optional(),
   /** What experiments have shown, so that a continuation does not repeat them: the run, its cause, and `hasOther`. */

@@ -28,7 +28,7 @@ import type {Subject} from '../baseline/experiments/task.ts';
 import {type Compared, type CompareOptions, compareFailure} from '../baseline/runs/compare-failure.ts';
 import {type ShowOptions, showBuilds} from '../comparison/show-builds.ts';
 import {aboutOnly, vulnerabilityIn} from '../secrecy/withhold.ts';
-import {type FixTask, isFixedByChange} from '../state/fixed-by-change.ts';
+import {type FixTask, trialsOfChange} from '../state/fixed-by-change.ts';
 import type {Replayed, ReplayTask} from '../state/replay.ts';
 import {replayEarlier, smallCaseOf} from '../state/replay.ts';
 import {replayWithheld} from '../state/replay-withheld.ts';
@@ -109,7 +109,6 @@ export type CauseTask =
 
 export type CauseAnswer =
   | ({readonly kind: 'replay'} & Replayed)
-  | {readonly kind: 'fix'; readonly isFixed: boolean}
   | ({readonly kind: 'attribute'} & Attribution)
   | {readonly kind: 'describe'; readonly firstPage: FirstPage}
   | {readonly kind: 'recognise'; readonly bug: string | undefined}
@@ -134,7 +133,7 @@ export async function doCauseTask(task: CauseTask): Promise<CauseAnswer> {
   try {
     if (task.kind === 'replay')
       return {kind: 'replay', ...(await (task.encrypted ? replayWithheld(task, task.encrypted) : replayEarlier(task)))};
-    if (task.kind === 'fix') return {kind: 'fix', isFixed: await isFixedByChange(task)};
+    if (task.kind === 'fix') return {kind: 'trial', trials: await trialsOfChange(task)};
     if (task.kind === 'recognise') return {kind: 'recognise', bug: publicBugOf(task.finding, task)};
     const record = await recordOf(task.run);
     const secret = task.run.isPublic === true ? vulnerabilityIn(record) : undefined;

@@ -32,6 +32,7 @@ import type {CampaignSpec} from '../spec.ts';
 import {hasEarlierBuild, hasOnlyCost, isOwnBaseline, isPart, isReview, SEARCH, scenariosOf} from '../spec.ts';
 import {nightOf} from '../state/record-night.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
+import {presenceAmong} from '../trials/presence.ts';
 import {branchesOf} from './branches.ts';
 import {changedLinesOf, coverageOf, untestedApiOf} from './coverage.ts';
 import {KNOWN_MARKS} from './known-marks.ts';
@@ -76,8 +77,8 @@ export function makeReport(input: ReportInput): CampaignReport {
           ...(baseline.changed.length === 0 && {isUnlocated: true}),
         },
       }),
-    fixes: found.fixes?.flatMap(([name, isFixed]) =>
-      isFixed ? (KNOWN_BUGS.has(name) ? `#${name}` : printedNameOf(name)) : [],
+    fixes: found.fixes?.flatMap(([name, trials]) =>
+      presenceAmong(trials) === 'absent' ? (KNOWN_BUGS.has(name) ? `#${name}` : printedNameOf(name)) : [],
     ),
     untriedFixCount: found.untriedFixCount,
     differential:

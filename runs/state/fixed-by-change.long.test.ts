@@ -6,12 +6,15 @@ import {onBuilds} from '../../history/engine.ts';
 import {buildOverride} from '../../history/overrides.ts';
 import {runStored} from '../../scenarios/testing/plans.ts';
 import {fakeSpec} from '../testing/fake-shards.ts';
-import {fixTasks, isFixedByChange} from './fixed-by-change.ts';
+import {presenceAmong} from '../trials/presence.ts';
+import {fixTasks, trialsOfChange} from './fixed-by-change.ts';
 import {smallCaseOf} from './replay.ts';
 import {NO_STATE} from './state.ts';
 
 const [before, after] = ['3.3.25', '3.4.23'].map((release) => findRealBinaries().get(release));
 const buildAt = (path) => Object.values(findBuilds([{path, place: path}]))[0];
+
+const isFixedByChange = async (task) => presenceAmong(await trialsOfChange(task)) === 'absent';
 
 const PLAN = {
   cluster: {release: '3.3.25', memberCount: 1},

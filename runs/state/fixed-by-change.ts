@@ -1,5 +1,5 @@
 // runs/state/fixed-by-change.ts: which known bugs, and which open causes of the state, a change fixes.
-// Guarantee: the answer is yes only if the reproduction executes the change, fails on the base, and is shown not to on the build.
+// Guarantee: there is a row only if the reproduction executes the change, and fails on the base.
 
 import {must} from '../../base/assert.ts';
 import {publicPlanOf, showsPublicBug} from '../../explain/cause/public-bug.ts';
@@ -13,8 +13,9 @@ import type {JobResult} from '../jobs/job-result.ts';
 import {runJob} from '../jobs/run-job.ts';
 import {baselineOf, type LocalFiles} from '../local-files.ts';
 import {type CampaignSpec, hasOnlyCost, isReview, SEARCH} from '../spec.ts';
+import type {Trial} from '../trials/trial.ts';
 import {executesAny} from './executed-functions.ts';
-import {isFixedTonight} from './regression-fixed.ts';
+import {trialsOfFix} from './regression-fixed.ts';
 import {variantsOf} from './replay.ts';
 import {nightsBefore, pastOf, type State} from './state.ts';
 
@@ -71,7 +72,7 @@ function reproductionOf({name, small}: FixTask): Reproduction {
 }
 
 /** Throws InputError if this campaign cannot run the reproduction. */
-export async function isFixedByChange(task: FixTask): Promise<boolean> {
+export async function trialsOfChange(task: FixTask): Promise<Trial[]> {
   const {small, seeds, isSame} = reproductionOf(task);
   const {local} = task;
   const base = must(baselineOf(task.spec, local), 'a review has a baseline');
@@ -86,5 +87,5 @@ export async function isFixedByChange(task: FixTask): Promise<boolean> {
     }
     return [];
   };
-  return isFixedTonight({runsIn, isSame}, task.spec, [base]);
+  return trialsOfFix({runsIn, isSame}, task.spec, [base]);
 }

@@ -22,7 +22,7 @@ import type {AcceptedFailures} from '../results/accepted-failures.ts';
 import type {Tally} from '../results/tally.ts';
 import {ENCRYPTED_RECORD_FILE} from '../secrecy/withhold.ts';
 import {isReview, lastBuildOf} from '../spec.ts';
-import {buildsIn, rowsToKeep} from '../trials/age.ts';
+import {buildsNamedIn, rowsToKeep} from '../trials/age.ts';
 import {Timeline} from '../trials/timeline.ts';
 import {idOf} from '../trials/trial.ts';
 import {withoutOldNights} from './forget.ts';
@@ -178,7 +178,7 @@ function withNight(state: State, input: NightInput, keep: Keep): State {
   const timeline = new Timeline(state.builds, spec);
   for (const entry of entries.filter(isKept))
     causes.set(entry.name, {...earlierCauseOf(entry, spec, keep), trials: rowsToKeep(entry.trials, timeline)});
-  const named = new Set(buildsIn([...causes.values()].flatMap(({trials}) => trials)));
+  const named = new Set(buildsNamedIn([...causes.values()].flatMap(({trials}) => trials)));
   const isNeeded = (build: TestedBuild): boolean =>
     named.has(idOf(build)) || !timeline.isBefore(idOf(build), timeline.horizon ?? timeline.tonight);
   return {

@@ -1,6 +1,6 @@
 // runs/state/regression-fixed.ts: whether tonight's build has fixed a regression. It is the comparison that has shown the
 // regression, the other way round, so it needs no rate and no minimal reproduction.
-// Guarantee: the answer is yes only if the reproduction fails on a kept build, and tonight's build is shown to lack that failure.
+// Guarantee: there is a row only if the reproduction fails on a kept build.
 
 import {must} from '../../base/assert.ts';
 import {failedBy, selectionOf} from '../../history/counted-findings.ts';
@@ -12,6 +12,7 @@ import {compareFailure} from '../baseline/runs/compare-failure.ts';
 import type {Baseline} from '../baseline/runs/paired-runs.ts';
 import type {JobResult} from '../jobs/job-result.ts';
 import type {CampaignSpec} from '../spec.ts';
+import {REPLAYED, type Trial, trialOf} from '../trials/trial.ts';
 import type {EarlierBuild} from '../trials/try-builds.ts';
 
 interface Reproduction {
@@ -37,12 +38,12 @@ function withBuild(spec: CampaignSpec, {build, release, replaces}: Baseline): Ca
   return {...spec, overrides, targets, baseline: undefined, past: undefined};
 }
 
-/** `builds`: those that may have it, as from buildsSince(). Throws InputError. */
-export async function isFixedTonight(
+/** The row of tonight's build, if any. `builds`: those that may have the bug, as from buildsSince(). Throws InputError. */
+export async function trialsOfFix(
   {runsIn, isSame}: Reproduction,
   spec: CampaignSpec,
   builds: readonly Baseline[],
-): Promise<boolean> {
+): Promise<Trial[]> {
   for (const broken of builds) {
     const failed = (await runsIn(withBuild(spec, broken))).find(({findings}) => findings.some(isSame));
     const finding = failed?.findings.find(isSame);
@@ -51,7 +52,8 @@ export async function isFixedTonight(
     const build = must(buildsIn(spec.overrides)?.[broken.replaces], 'tonight has the build');
     const baseline = {build, release: broken.replaces, replaces: broken.release};
     const about = {...record, findings: record.findings.filter(isSame)};
-    return (await compareFailure(about, PLACE, {baseline, isQuick: true})).comparison.verdict === 'new';
+    const {comparison} = await compareFailure(about, PLACE, {baseline, isQuick: true});
+    return [{...trialOf(REPLAYED, build.sha256, comparison), witness: broken.build.sha256}];
   }
-  return false;
+  return [];
 }

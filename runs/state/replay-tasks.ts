@@ -2,7 +2,7 @@
 
 import {join} from 'node:path';
 import {hashText} from '../../base/digest.ts';
-import type {Rate} from '../../explain/fix/rate.ts';
+import type {Rate} from '../../explain/fix/presence.ts';
 import {rankOfSeverity} from '../../history/findings/severities.ts';
 import type {FailRules} from '../../reports/campaign/campaign-report.ts';
 import {isOpen, namesOf} from '../causes/entries.ts';

@@ -15,7 +15,8 @@ import {
   plansWithMovedPlaces,
 } from '../../explain/fix/moved-places.ts';
 import {planForBuilds, withShiftedCode, withShiftedMoves} from '../../explain/fix/other-build.ts';
-import {PASSES_MAX, passesNeeded, QUIET_NIGHTS_MIN, type Rate, withCauseSeen} from '../../explain/fix/rate.ts';
+import {PASSES_MAX, passesNeeded, type Rate} from '../../explain/fix/presence.ts';
+import {QUIET_NIGHTS_MIN, withCauseSeen} from '../../explain/fix/rate.ts';
 import {unlessUnexamined, withoutOtherAssertions, withoutOtherIndependent} from '../../explain/fix/recorded-failure.ts';
 import {FixTrials, type Reproduction, type TriedRun} from '../../explain/fix/try-fix.ts';
 import {selectionOf} from '../../history/counted-findings.ts';
@@ -50,9 +51,10 @@ import type {LocalFiles} from '../local-files.ts';
 import {runJobOf} from '../local-files.ts';
 import type {EncryptedRecord} from '../secrecy/encrypted-record.ts';
 import {type CampaignSpec, SEARCH} from '../spec.ts';
+import {presenceAmong} from '../trials/presence.ts';
 import type {EarlierBuild} from '../trials/try-builds.ts';
 import {packFunctions} from './executed-functions.ts';
-import {isFixedTonight} from './regression-fixed.ts';
+import {trialsOfFix} from './regression-fixed.ts';
 
 export interface ReplayTask {
   readonly kind: 'replay';
@@ -207,7 +209,8 @@ export async function replayEarlier(task: ReplayTask): Promise<Replayed> {
   const runsIn = async (spec: CampaignSpec): Promise<JobResult[]> =>
     (await new SeedsOfReplay({...task, spec}).run(replay.seed, false)).map(({result}) => result);
   const isSame = (finding: Finding): boolean => replay.isSame(finding);
-  if (await isFixedTonight({runsIn, isSame}, task.spec, task.brokenBuilds ?? [])) return {result: 'passes'};
+  const trials = await trialsOfFix({runsIn, isSame}, task.spec, task.brokenBuilds ?? []);
+  if (presenceAmong(trials) === 'absent') return {result: 'passes'};
   const replayed = await decide(task, replay);
   return replay.functions.size === 0 ? replayed : {...replayed, executed: packFunctions([...replay.functions])};
 }

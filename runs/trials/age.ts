@@ -1,11 +1,12 @@
 // runs/trials/age.ts: what the trials of one bug say in a night: it is a regression, it is old, or that is undecided.
 // Guarantee: a regression stays one until a later row shows its fix. A bug is old only if the horizon, or an older build, has it.
 import {must} from '../../base/assert.ts';
+import type {Presence} from '../../explain/fix/presence.ts';
 import type {BaselineComparison, ReportedRegression} from '../../reports/campaign/campaign-report.ts';
 import {BUILD_NAME} from '../baseline/change/change.ts';
 import {comparisonIn, hasRun, presence, presenceIn} from './presence.ts';
 import type {Timeline} from './timeline.ts';
-import {LONG_AGO, REPLAYED, type Trial} from './trial.ts';
+import {isInTimeline, LONG_AGO, REPLAYED, type Trial} from './trial.ts';
 
 export type Age =
   | {readonly verdict: 'regression'; readonly regression: ReportedRegression; readonly trial: Trial}
@@ -23,7 +24,7 @@ export type Age =
 export const sinceLastFix = (trials: readonly Trial[]): Trial[] =>
   trials.slice(trials.findLastIndex((one) => one.reproduction === REPLAYED && presenceIn(one) === 'absent') + 1);
 
-const shows = (wanted: ReturnType<typeof presenceIn>) => (trial: Trial) => presenceIn(trial) === wanted;
+const shows = (wanted: Presence) => (trial: Trial) => presenceIn(trial) === wanted;
 
 const oldestFirst = (trials: readonly Trial[], timeline: Timeline): Trial[] =>
   trials.toSorted((a, b) => timeline.positionOf(a.build) - timeline.positionOf(b.build));
@@ -41,12 +42,10 @@ function boundsOf(trials: readonly Trial[], timeline: Timeline): [without: Trial
   return [without, own.filter(shows('present')).find((one) => timeline.isBefore(without.build, one.build))];
 }
 
-const inTimeline = (trials: readonly Trial[]): Trial[] => trials.filter(({release}) => release === undefined);
-
 /** The rows that say whether an older release has the failure of this one. */
 const ofReleases = (trials: readonly Trial[], without: Trial | undefined): Trial[] =>
   trials.filter(
-    (one) => one.release !== undefined && one.reproduction === without?.reproduction && presenceIn(one) !== 'unknown',
+    (one) => !isInTimeline(one) && one.reproduction === without?.reproduction && presenceIn(one) !== 'unknown',
   );
 
 function regressionIn(
@@ -70,7 +69,7 @@ function regressionIn(
 /** Undefined: it is no regression, and there is no earlier build, or no build is known to have it. */
 export function ageOf(all: readonly Trial[], timeline: Timeline): Age | undefined {
   const open = sinceLastFix(all);
-  const trials = inTimeline(open);
+  const trials = open.filter(isInTimeline);
   const [without, first] = boundsOf(trials, timeline);
   if (without !== undefined)
     return {verdict: 'regression', regression: regressionIn(open, without, first, timeline), trial: without};
@@ -93,7 +92,7 @@ export function ageOf(all: readonly Trial[], timeline: Timeline): Age | undefine
  */
 export function rowsToKeep(all: readonly Trial[], timeline: Timeline): Trial[] {
   const open = sinceLastFix(all);
-  const trials = inTimeline(open);
+  const trials = open.filter(isInTimeline);
   const oldest = oldestFirst(trials, timeline).find(shows('present'));
   const isOlder = ({build}: Trial): boolean => oldest === undefined || timeline.isBefore(build, oldest.build);
   const [without, first] = boundsOf(trials, timeline);
@@ -110,5 +109,5 @@ export function rowsToKeep(all: readonly Trial[], timeline: Timeline): Trial[] {
 }
 
 /** The builds that these rows name. */
-export const buildsIn = (trials: readonly Trial[]): string[] =>
+export const buildsNamedIn = (trials: readonly Trial[]): string[] =>
   trials.flatMap(({build, witness = LONG_AGO}) => [build, witness]);

@@ -1,13 +1,12 @@
 // runs/trials/presence.ts: whether a build has a bug, by the table of trials. Every verdict of a night or a review comes from here.
 // Guarantee: without a row that shows it, a bug is neither present nor absent.
+import type {Presence} from '../../explain/fix/presence.ts';
 import type {BaselineComparison} from '../../reports/campaign/campaign-report.ts';
-import {LEVEL, pValueOf, verdictOfCounts} from '../baseline/runs/significance.ts';
-import {PRESENCE_OF_VERDICT, type Presence, type Trial} from './trial.ts';
-
-const VERDICT_OF_PRESENCE = {present: 'old', absent: 'new', unknown: 'undecided'} as const;
+import {presenceInBaseline, significanceOf, VERDICT_OF_PRESENCE} from '../baseline/runs/significance.ts';
+import type {Trial} from './trial.ts';
 
 export function presenceIn({shown, pairs}: Trial): Presence {
-  return shown ?? (pairs === undefined ? 'unknown' : PRESENCE_OF_VERDICT[verdictOfCounts(pairs)]);
+  return shown ?? (pairs === undefined ? 'unknown' : presenceInBaseline(pairs));
 }
 
 /**
@@ -31,5 +30,5 @@ export function comparisonIn(trial: Trial): BaselineComparison | undefined {
   if (pairs === undefined) return undefined;
   const verdict = VERDICT_OF_PRESENCE[presenceIn(trial)];
   const isByCounts = verdict === 'new' && pairs.isSameSeed !== true && pairs.experiment === undefined;
-  return {verdict, ...pairs, ...(isByCounts && {pValue: pValueOf(pairs), level: LEVEL})};
+  return {verdict, ...pairs, ...(isByCounts && significanceOf(pairs))};
 }

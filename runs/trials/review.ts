@@ -1,13 +1,15 @@
 // runs/trials/review.ts: what the trials of one cause say in a review, which is a history of two builds.
 // Guarantee: a cause is new if one of its runs is, and old only if every run that is kept is. So an old bug hides no new
 // one with the same finding.
+
+import type {Presence} from '../../explain/fix/presence.ts';
 import type {BaselineComparison} from '../../reports/campaign/campaign-report.ts';
 import type {Group} from '../causes/found.ts';
 import {keyOfRun} from '../causes/run-key.ts';
 import type {CampaignSpec} from '../spec.ts';
 import {comparisonIn, presenceAmong, presenceIn} from './presence.ts';
 import {hasExactName, trialsOfGroup} from './table.ts';
-import type {Presence, Trial} from './trial.ts';
+import type {Trial} from './trial.ts';
 
 type Spec = Pick<CampaignSpec, 'baseline'>;
 

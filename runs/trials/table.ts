@@ -9,7 +9,7 @@ import {nightsBefore, type State} from '../state/state.ts';
 import {type Age, ageOf, sinceLastFix} from './age.ts';
 import {presenceIn} from './presence.ts';
 import {Timeline} from './timeline.ts';
-import {fixOn, idOf, LONG_AGO, sightingOn, type Trial, trialOf} from './trial.ts';
+import {fixOn, idOf, isInTimeline, LONG_AGO, sightingOn, type Trial, trialOf} from './trial.ts';
 
 type Spec = Pick<CampaignSpec, 'id' | 'past' | 'baseline'>;
 
@@ -60,9 +60,10 @@ export class TrialTable {
     if (spec.past === undefined) return before.length > 0 || groups.length === 0 ? before : [sightingOn(LONG_AGO)];
     const seen = groups.length === 0 ? [] : [sightingOn(timeline.tonight)];
     const tonight = groups.flatMap((group) => trialsOfGroup(group, spec));
-    const found = [...before, ...tonight].filter((one) => one.release === undefined && presenceIn(one) === 'present');
+    const found = [...before, ...tonight].filter((one) => isInTimeline(one) && presenceIn(one) === 'present');
+    // If the name stands for one bug, a build that passes has it all the same once an older one has shown it.
     const isLuck = (trial: Trial): boolean =>
-      trial.release === undefined &&
+      isInTimeline(trial) &&
       presenceIn(trial) === 'absent' &&
       found.some(({build}) => !timeline.isBefore(trial.build, build));
     return [...before, ...seen, ...(groups.some(hasExactName) ? tonight.filter((one) => !isLuck(one)) : tonight)];

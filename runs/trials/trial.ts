@@ -50,7 +50,6 @@ export const trialSchema = z.object({
 });
 
 export type Trial = z.infer<typeof trialSchema>;
-export type Presence = NonNullable<Trial['shown']>;
 
 export const PRESENCE_OF_VERDICT = {old: 'present', new: 'absent', undecided: 'unknown'} as const;
 
@@ -59,6 +58,8 @@ export function trialOf(reproduction: string, build: string, comparison: Baselin
   const needsNoStatistics = pairs.isSameSeed === true || pairs.experiment !== undefined;
   return {reproduction, build, pairs, ...(needsNoStatistics && {shown: PRESENCE_OF_VERDICT[comparison.verdict]})};
 }
+
+export const isInTimeline = ({release}: Trial): boolean => release === undefined;
 
 export const sightingOn = (build: string): Trial => ({reproduction: SEARCHED, build, shown: 'present'});
 

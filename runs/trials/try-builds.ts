@@ -10,7 +10,7 @@ import {changeOf, compareBuilds} from '../baseline/change/changed-functions.ts';
 import type {Compared} from '../baseline/runs/compare-failure.ts';
 import type {Baseline} from '../baseline/runs/paired-runs.ts';
 import {presence, presenceIn} from './presence.ts';
-import {idOf, type Trial, trialOf} from './trial.ts';
+import {idOf, isInTimeline, type Trial, trialOf} from './trial.ts';
 
 export interface EarlierBuild extends Baseline {
   /** As the state has it: with the commit of its checkout, if the binary names none. */
@@ -80,6 +80,6 @@ export async function withFunctions(
   const {functions = [], calls = {}} = await withCoverage(changed, async () => playRecord(record, place));
   const executed = changedPlaces(tonight, changed, [...functions, ...Object.keys(calls)]).map(({name}) => name);
   return trials.map((one) =>
-    one.build === idOf(without.name) && one.release === undefined ? {...one, changed, executed} : one,
+    one.build === idOf(without.name) && isInTimeline(one) ? {...one, changed, executed} : one,
   );
 }

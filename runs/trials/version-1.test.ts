@@ -1,5 +1,6 @@
 import {expect, test} from 'vitest';
 import {ageOf} from './age.ts';
+import {presenceAmong} from './presence.ts';
 import {comparisonOf} from './review.ts';
 import {Timeline} from './timeline.ts';
 import {sightingOn} from './trial.ts';
@@ -56,4 +57,10 @@ test.each([{verdict: 'new'}, {verdict: 'old'}, {verdict: 'undecided'}, {verdict:
 test('a run that a continuation adds to an old cause waits for its own trial', () => {
   const group = groupWith({comparison: {verdict: 'old', ...COUNTS}});
   expect(comparisonOf({...group, runs: [run(1), run(2)]}, {})).toBeUndefined();
+});
+
+test('a review keeps what its change has fixed', () => {
+  const fixes = [true, false].map((isFixed) => ['18055', isFixed]);
+  const migrated = causesOfVersion1.parse({causes: [], fixes}).fixes;
+  expect(migrated.map(([, trials]) => presenceAmong(trials))).toEqual(['absent', 'unknown']);
 });

@@ -3,7 +3,7 @@
 import {z} from 'zod';
 import {BUILD_NAME, type TestedBuild} from '../baseline/change/change.ts';
 import {keyOfRun} from '../causes/run-key.ts';
-import {idOf, LONG_AGO, PRESENCE_OF_VERDICT, pairsSchema, sightingOn, type Trial} from './trial.ts';
+import {fixOn, idOf, LONG_AGO, PRESENCE_OF_VERDICT, pairsSchema, sightingOn, type Trial} from './trial.ts';
 
 /** Version 1 does not say which run was tried. */
 const STORED = 'stored';
@@ -67,7 +67,12 @@ function withTrials({comparison, age, ...rest}: StoredGroup): object {
   return {...rest, trials: rest.runs.map((run): Trial => ({reproduction: keyOfRun(run), ...row}))};
 }
 
-export const causesOfVersion1 = z.looseObject({causes: z.array(group.transform(withTrials))});
+export const causesOfVersion1 = z.looseObject({
+  causes: z.array(group.transform(withTrials)),
+  fixes: z
+    .array(z.tuple([z.string(), z.boolean().transform((isFixed) => (isFixed ? [fixOn(LONG_AGO)] : []))]))
+    .optional(),
+});
 
 const cause = z.looseObject({
   name: z.string(),

@@ -1,21 +1,10 @@
 import {expect, test} from 'vitest';
-import {type Counts, compareSeeds, LEVEL, nextStep, type Pair, pValueOf, SEEDS_MAX} from './significance.ts';
+import {type Counts, compareSeeds, LEVEL, nextStep, type Pair, SEEDS_MAX} from './significance.ts';
 
 const counts = (seedCount: number, failedCount: number, baselineFailedCount: number): Counts => ({
   seedCount,
   failedCount,
   baselineFailedCount,
-});
-
-test.each([
-  // Fisher's lady tasting tea, with four and with three cups right.
-  [counts(4, 4, 0), 1 / 70],
-  [counts(4, 3, 1), 17 / 70],
-  [counts(6, 6, 0), 1 / 924],
-  [counts(20, 1, 0), 1 / 2],
-  [counts(20, 0, 5), 1],
-])('the p-value of %j', (given, expected) => {
-  expect(pValueOf(given)).toBeCloseTo(expected, 10);
 });
 
 /** Follows every sequence of results, for builds that fail with these chances. */

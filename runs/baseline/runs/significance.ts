@@ -1,12 +1,11 @@
-// runs/baseline/runs/significance.ts: is a failure new? The same futures run on a build and on its baseline, and after each
-// one a one-sided Fisher's exact test compares how many have failed.
+// runs/baseline/runs/significance.ts: how many seeds a comparison needs. The same futures run on a build and on its
+// baseline, until their counts show whether the baseline has the bug.
 // Guarantee: if both builds fail equally often, the quick and the thorough comparison of a failed run together call it
 // new with a chance below LEVEL. The test of this file computes that chance exactly.
+import {type Presence, presenceOf, pValueOf, type Rate} from '../../../explain/fix/presence.ts';
 import type {BaselineComparison} from '../../../reports/campaign/campaign-report.ts';
 
 export const LEVEL = 0.05;
-/** Each look at the counts is another chance to be wrong, so a single one must be stricter than the level. */
-const P_VALUE_MAX = 0.01;
 export const SEEDS_MAX = 100;
 /** With at most one failure in so many seeds, all of them would hardly be enough. */
 const SEEDS_OF_HOPELESS = 30;
@@ -17,34 +16,28 @@ export type Counts = Pick<BaselineComparison, 'seedCount' | 'failedCount' | 'bas
 /** How one seed ends on both builds. A string says why it shows nothing. */
 export type Pair = {readonly fails: boolean; readonly baselineFails: boolean} | string;
 
-function choose(count: number, chosen: number): number {
-  let ways = chosen > count ? 0 : 1;
-  for (let at = 1; at <= chosen && ways > 0; at++) ways = (ways * (count - chosen + at)) / at;
-  return ways;
-}
+export const VERDICT_OF_PRESENCE = {present: 'old', absent: 'new', unknown: 'undecided'} as const;
 
-/** The chance that the build gets at least this many of all failures, if the builds do not differ. */
-export function pValueOf({seedCount, failedCount, baselineFailedCount}: Counts): number {
-  const total = failedCount + baselineFailedCount;
-  let ways = 0;
-  for (let own = failedCount; own <= total; own++) ways += choose(seedCount, own) * choose(seedCount, total - own);
-  return Math.min(1, ways / choose(2 * seedCount, total));
-}
+const ratesOf = ({seedCount: runCount, failedCount, baselineFailedCount}: Counts): [Rate, Rate] => [
+  {runCount, failedCount},
+  {runCount, failedCount: baselineFailedCount},
+];
 
-/** One failure of the baseline is also what a rare bug gives that the change has made frequent. */
-const isClearlyOld = ({failedCount, baselineFailedCount}: Counts): boolean =>
-  baselineFailedCount >= 2 && 2 * baselineFailedCount > failedCount;
+export const presenceInBaseline = (counts: Counts): Presence => presenceOf(...ratesOf(counts));
 
-/** What follows from the counts. A regression can make a rare failure frequent, so significance comes first. */
+/** For the report of a new failure. */
+export const significanceOf = (counts: Counts): Pick<BaselineComparison, 'pValue' | 'level'> => ({
+  pValue: pValueOf(...ratesOf(counts)),
+  level: LEVEL,
+});
+
 export function nextStep(counts: Counts): 'new' | 'not-new' | 'more' {
   const {seedCount, failedCount, baselineFailedCount} = counts;
-  if (pValueOf(counts) <= P_VALUE_MAX) return 'new';
+  const presence = presenceInBaseline(counts);
+  if (presence === 'absent') return 'new';
   const isHopeless = seedCount >= SEEDS_OF_HOPELESS && failedCount <= 1 && baselineFailedCount === 0;
-  return isClearlyOld(counts) || isHopeless || seedCount >= SEEDS_MAX ? 'not-new' : 'more';
+  return presence === 'present' || isHopeless || seedCount >= SEEDS_MAX ? 'not-new' : 'more';
 }
-
-export const verdictOfCounts = (counts: Counts): BaselineComparison['verdict'] =>
-  nextStep(counts) === 'new' ? 'new' : isClearlyOld(counts) ? 'old' : 'undecided';
 
 /** Runs pairs until the answer is clear, or `givesUp`. Giving up can only prevent a verdict, so any rule may do it. */
 export async function compareSeeds(
@@ -66,7 +59,7 @@ export async function compareSeeds(
     }
     if (givesUp(counts)) break;
   }
-  const verdict = verdictOfCounts(counts);
-  if (verdict === 'new') return {verdict, ...counts, pValue: pValueOf(counts), level: LEVEL};
+  const verdict = VERDICT_OF_PRESENCE[presenceInBaseline(counts)];
+  if (verdict === 'new') return {verdict, ...counts, ...significanceOf(counts)};
   return {verdict, ...counts, ...(verdict === 'undecided' && {why})};
 }
