@@ -59,7 +59,7 @@ test('only a run with a vulnerability is withheld, and only in a public job', ()
   expect(withheldLine(lineWith(BREACH), fakeSpec(), new AcceptedFailures())).toBeUndefined();
   const line = withheld({...lineWith(STALE, BREACH), ...BREACH, reproduce: 'etcdsim run', plan: {user: 'alice'}});
   expect(line).toMatchObject({verdict: 'violation', findings: [{rule: 'withheld'}]});
-  expect(JSON.stringify(line)).not.toMatch(/alice|permission|etcdsim run|old value|swarm/);
+  expect(JSON.stringify(line)).not.toMatch(/alice|permission|etcdsim run|old value|swarm|3\.5\.16/);
 });
 
 test('a withheld run is still the same run for its shard, and for no other', () => {

@@ -46,10 +46,9 @@ export async function secrecyOf(env: Variables, plant: string | undefined): Prom
 export const secretOf = ({secrecy}: Pick<CampaignSpec, 'secrecy'>): Secret | undefined =>
   secrecy?.secret === undefined ? undefined : Secret.of(secrecy.secret);
 
-/** The fields that say how much was tested. What the run has reached would tell how to cause its failure. */
+/** The fields that say how much was tested. What the run has reached would tell how to cause its failure, and its releases who is exposed. */
 const HARMLESS = [
   'verdict',
-  'releases',
   'seconds',
   'eventCount',
   'work',
