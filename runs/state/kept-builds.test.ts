@@ -41,3 +41,10 @@ test('a list cannot name a folder outside of the state', () => {
   writeFileSync(path, readFileSync(path, 'utf8').replace(/"key":"\w+"/, '"key":"../.."'));
   expect(() => readKeptBuilds(state)).toThrow('builds.json');
 });
+
+test('a build whose files no shard has delivered is listed, so that the next night misses it', () => {
+  const {state} = newState();
+  const build = {sha256: 'a'.repeat(64), version: '3.7.5'};
+  keepInState(state, undefined, build, 'night');
+  expect(readKeptBuilds(state)).toEqual([{key: 'a'.repeat(12), build, night: 'night'}]);
+});

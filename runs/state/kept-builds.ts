@@ -16,6 +16,7 @@ const FILE = 'builds.json';
 /** In the output folder of the first shard. */
 export const BUILD_FOLDER = 'tested-build';
 
+const KEY_LENGTH = 12;
 const BUILDS_MAX = 5;
 /** GitHub's cache has 10 GB for a repository. The last build is kept even if it is larger. */
 const BYTES_MAX = 700e6;
@@ -32,7 +33,7 @@ export type KeptBuild = z.infer<typeof keptBuild>;
 
 export const testedBuildOf = ({key, build}: KeptBuild): TestedBuild => ({...build, key});
 
-export const keyOfBuild = (build: BuildFiles): string => hashOfBuild(build).slice(0, 12);
+export const keyOfBuild = (build: BuildFiles): string => hashOfBuild(build).slice(0, KEY_LENGTH);
 
 export const folderOfBuild = (folder: string, key: string): string => join(folder, BUILDS_FOLDER, key);
 
@@ -60,8 +61,7 @@ const sizeOf = (folder: string): number =>
  */
 export function keepInState(state: string, files: BuildFiles | undefined, build: TestedBuild, night: string): void {
   const isReplaced = files !== undefined && sha256Of(files.file) !== build.sha256;
-  const key = build.key ?? (files === undefined ? undefined : keyOfBuild(files));
-  if (key === undefined) return;
+  const key = build.key ?? (files === undefined ? build.sha256.slice(0, KEY_LENGTH) : keyOfBuild(files));
   try {
     if (isReplaced)
       throw new InputError(`${files.file} was replaced during the campaign, so the state does not keep it`);
