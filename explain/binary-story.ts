@@ -15,7 +15,7 @@ import {mainFinding} from './cause/failure.ts';
 import {tryOnModel} from './cause/model-cause.ts';
 import {measuredRate} from './fix/recorded-failure.ts';
 import {Budget, RATE_EVENTS} from './repeat/budget.ts';
-import {memberLogsOf} from './repeat/member-logs.ts';
+import {type MemberLogs, memberLogsOf} from './repeat/member-logs.ts';
 import {causeOf, publicCauseOf} from './story/cause-of.ts';
 import {shownFrames, withShownFrames} from './story/go-stack.ts';
 
@@ -26,6 +26,8 @@ const LINE_LENGTH_MAX = 600;
 export interface BinaryFailure {
   readonly original: RunRecord;
   readonly small: RunRecord;
+  /** Of `small`. Absent: a replay gives them. */
+  readonly logs?: MemberLogs | undefined;
   /** The functions that differ from the baseline; undefined: there is no baseline. */
   readonly changed?: readonly string[] | undefined;
 }
@@ -36,10 +38,17 @@ export interface BinaryParts {
 }
 
 /** Runs of the model are returned as they are. */
-export async function withBinaryParts(story: Story, {original, small, changed}: BinaryFailure): Promise<BinaryParts> {
+export async function withBinaryParts(story: Story, failure: BinaryFailure): Promise<BinaryParts> {
+  const {original, small, changed} = failure;
   const engine = virtualEngineOf(small);
   if (engine.program === 'model') return {story, logs: new Map()};
-  const {result: logs, functions = [], calls = {}} = await withCoverage(changed, async () => memberLogsOf(small));
+  // Only a replay shows which of the changed functions run.
+  const known = changed === undefined ? failure.logs : undefined;
+  const {
+    result: logs,
+    functions = [],
+    calls = {},
+  } = await withCoverage(changed, async () => known ?? memberLogsOf(small));
   const ran = [...functions, ...Object.keys(calls)];
   const events = withShownFrames(story.events, changed);
   const places = Object.values(engine.binaries)
@@ -54,8 +63,10 @@ export async function withBinaryParts(story: Story, {original, small, changed}: 
     small.program === undefined &&
     small.through === undefined &&
     !isIndependent(story.guarantee);
+  // A fault that was fitted to the timing of the binary may miss its moment on the model. The original run has more of them.
+  const hasFaults = small.timeline.some(({kind}) => kind === 'fault') || story.small.isUnfinished === true;
   const {runCount = 0, diagnosis = undefined} = isTried
-    ? await tryOnModel([small, original].filter(({through}) => through === undefined))
+    ? await tryOnModel((hasFaults ? [small, original] : [small]).filter(({through}) => through === undefined))
     : {};
   const binary = {
     builds: namesOfReleases(story.run.releases, overridesFor(engine)),

@@ -2,6 +2,7 @@
 // and what makes it pass. The result is one document, which all outputs print.
 
 import {isDeepStrictEqual} from 'node:util';
+import {Transcript} from '../cluster/control/members/transcript.ts';
 import {StepRecording} from '../cluster/evidence/step-recording.ts';
 import {isRaceOfProgram} from '../history/findings/data-race.ts';
 import {isIndependent, isSeenThrough} from '../history/findings/independent.ts';
@@ -12,6 +13,7 @@ import {runPlan} from '../scenarios/plan/run-plan.ts';
 import {diagnose, findSuspect, suspectedDefect} from './cause/diagnose.ts';
 import type {Diagnosis, FailedRun} from './cause/failure.ts';
 import {findingLike, isHidden, withFirstFinding} from './cause/failure.ts';
+import {passingVariations} from './cause/nearest-variations.ts';
 import {neededFlags} from './cause/needed-flags.ts';
 import {
   findingsSoon,
@@ -28,7 +30,9 @@ import {candidatesIn} from './cause/suspects.ts';
 import {planVariants, variantsOf, WITHOUT_LEARNERS} from './cause/variants.ts';
 import {failureOfMember} from './cause/whose-bug.ts';
 import {Budget, costOf, EVENTS_PER_SECOND, RATE_EVENTS} from './repeat/budget.ts';
-import {transcriptOf} from './script/transcript-of.ts';
+import {passesOnModel} from './repeat/experiments.ts';
+import {loggingTo, type MemberLogs} from './repeat/member-logs.ts';
+import {observationOf} from './repeat/observed-run.ts';
 import type {ShrinkLimits} from './shrink/best-plan.ts';
 import type {Demands} from './shrink/failure-trials.ts';
 import {FailureTrials, isRegressionTest, sameFinding} from './shrink/failure-trials.ts';
@@ -38,6 +42,7 @@ import type {ShrunkPlan} from './shrink/shrink-plan.ts';
 import {shrinkPlan} from './shrink/shrink-plan.ts';
 import {untilFailure} from './shrink/until-failure.ts';
 import {causeOf} from './story/cause-of.ts';
+import {failedRpcOf} from './story/lead.ts';
 import {lostWriteIn} from './story/lost-write.ts';
 import {withSecondFinding} from './story/second-finding.ts';
 import {storyOf} from './story/tell.ts';
@@ -57,6 +62,8 @@ export interface Explanation {
   readonly failure: Diagnosis;
   /** The small run; replaying it shows the failure. */
   readonly small: RunRecord;
+  /** Of its members, if they are binaries. */
+  readonly logs?: MemberLogs;
   /** Absent: no other seeds were tried. */
   readonly rate?: RunRecord['rate'];
 }
@@ -75,6 +82,8 @@ const SHRINKING_OF_BINARIES = 0.85;
 const MISSED_READ_OF_BINARIES = 0.9;
 
 const OTHER_SEEDS_MIN = 10;
+/** If fewer seeds fail, a variation can pass by chance. */
+const FIRM_RATE = 0.9;
 
 /** A run with so few events is repeated in about a fifth of a second. */
 const CHEAP_EVENT_COUNT = 8_000;
@@ -105,7 +114,8 @@ function shrunk(run: FailedRun, failure: Diagnosis | undefined, search: Search, 
     isEnough,
     isBinary: run.engine.program === 'binary',
     hasCause: trials.hasCause,
-    transcribe: (record, moments) => transcriptOf(record, 'the record', moments),
+    observe: observationOf,
+    isRight: passesOnModel,
     onProgress: (count, {plan, record}) => onProgress?.(shrinkText(tried + count, trialsMax, sizeOf(record, plan))),
   });
   const found = small && trials.failedRun(small.plan, small.record);
@@ -307,18 +317,21 @@ export async function explainRun(
   const small = {...best, ...failureOfMember(best, new Budget(RATE_EVENTS), OTHER_SEEDS_MIN / 2)};
   const shrinkEvents = limits.budget.used - usedBefore;
   const {shown, failure, variants, sample} = await confirmed(small, found.failure, {...search, budget: rest});
-  const steps = new StepRecording();
-  const {record} = runPlan(shown.plan, {engine: shown.engine, seed: shown.seed, plant: failure.plant, steps});
+  const {record, steps, transcript, logs} = lastRun(shown, failure);
   const finding = sameFinding(shown.finding, record);
   if (finding === undefined) return undefined;
   const rate = rateOf(shown, Math.max(sample.runs - 1, OTHER_SEEDS_MIN), new Budget(RATE_EVENTS));
   const flags = shown.isEarly ? {} : neededFlags(shown, rest);
+  const call = {transcript, rpc: failedRpcOf({record, steps, finding}, transcript)};
+  const isFirm = !shown.isEarly && rate.runCount > 0 && rate.failedCount >= FIRM_RATE * rate.runCount;
+  const variations = isFirm ? passingVariations({...shown, record, finding}, call, rest) : undefined;
   onProgress?.('writing the story');
   const story = storyOf(
     {record, steps, finding},
     {
       cause: causeOf(failure),
       variants,
+      variations,
       harmsClients: !isHidden(finding) || (shown.kept !== undefined && !isHidden(shown.kept)),
       originalRun: run.record,
       needed: {
@@ -326,7 +339,7 @@ export async function explainRun(
         steps: shown.hasNeededSteps || variants.some(({change, failed}) => change === WITHOUT_LEARNERS && failed === 0),
       },
       command,
-      transcript: finding.check === 'program' || isRaceOfProgram(finding, record) ? undefined : transcriptOf(record),
+      transcript: finding.check === 'program' || isRaceOfProgram(finding, record) ? undefined : transcript,
       original: sizeOf(run.record, run.plan),
       small: {
         ...sizeOf(record, shown.plan),
@@ -341,8 +354,17 @@ export async function explainRun(
     story: withSecondFinding(story, finding, shown.kept),
     failure: isOfMember ? {...failure, isOfMember} : failure,
     small: record,
+    logs,
     rate,
   };
+}
+
+/** The run that is shown, with all that its story needs. */
+function lastRun({plan, engine, seed}: FailedRun, {plant}: Diagnosis) {
+  const [steps, transcript] = [new StepRecording(), new Transcript()];
+  const logs: MemberLogs = new Map();
+  const log = engine.program === 'binary' && {log: loggingTo(logs)};
+  return {record: runPlan(plan, {engine, seed, plant, steps, transcript, ...log}).record, steps, transcript, logs};
 }
 
 function startOf(run: FailedRun, {reduced}: ExplainLimits): FailedRun {

@@ -7,7 +7,7 @@ import {readText, writeText} from '../base/host/files.ts';
 import type {UserOutput} from '../base/host/user-output.ts';
 import {InputError} from '../base/input-error.ts';
 import {RECORD_FILE, RUN_PAGE_FILE, SMALL_FILE} from '../base/run-files.ts';
-import {engineOf, isRepeatable, overridesFor, virtualEngineOf} from '../history/engine.ts';
+import {isRepeatable, overridesFor, virtualEngineOf} from '../history/engine.ts';
 import {componentOf, withBlame} from '../history/findings/component.ts';
 import {isRaceOfProgram} from '../history/findings/data-race.ts';
 import {isSeenThrough} from '../history/findings/independent.ts';
@@ -42,10 +42,11 @@ import {withPlaces} from './fix/moved-places.ts';
 import {takeErrorWarning} from './repeat/broken-runs.ts';
 import {Budget, explanationEvents} from './repeat/budget.ts';
 import {withCommit} from './repeat/code-commit.ts';
-import {loggingTo, type MemberLogs, writeMemberLogs} from './repeat/member-logs.ts';
+import {writeMemberLogs} from './repeat/member-logs.ts';
+import {isWorthObserving, observedRun} from './repeat/observed-run.ts';
 import type {FolderChoice} from './repeat/run-folder.ts';
 import {campaignLinks, claimFolder, runFolder} from './repeat/run-folder.ts';
-import {recordedSteps} from './repeat/run-steps.ts';
+import {recordedSteps, stepsForPage} from './repeat/run-steps.ts';
 
 /** About the longest that an explanation takes on an idle machine. It limits no search, only whether one begins. */
 export const EXPLAIN_SECONDS_MAX = 38;
@@ -108,7 +109,8 @@ async function explainPlanRun(
     if (explained === undefined) return undefined;
     const {failure, small} = explained;
     const rate = withPlaces(explained.rate ?? (await rateOfBinary(small, path)), small);
-    const parts = await withBinaryParts(withRate(explained.story, rate), {original: run.record, small, changed});
+    const runs = {original: run.record, small, logs: explained.logs, changed};
+    const parts = await withBinaryParts(withRate(explained.story, rate), runs);
     const main = mainFinding(small);
     // The explanation has tried the run without its client or proxy.
     const blamed = main && isSeenThrough(main) ? {program: main.program, package: inPackage} : undefined;
@@ -161,13 +163,11 @@ async function writeRunPage(record: RunRecord, folder: string, program: string):
   const recordPath = join(folder, RECORD_FILE);
   const isSaved = existsSync(recordPath);
   if (isSaved && existsSync(path)) return writeText(path, linkExplanation(readText(path), 'index.html'));
-  // One replay gives the logs too. It costs as much as the whole run did.
-  const logs: MemberLogs = new Map();
-  const needsLogs = !isSaved && engineOf(record).program === 'binary';
-  const steps = recordedSteps(record, undefined, needsLogs ? {log: loggingTo(logs)} : {});
+  const observed = isWorthObserving(record) ? observedRun(record, recordPath) : undefined;
+  const steps = observed === undefined ? recordedSteps(record) : stepsForPage(record, observed.steps);
   if (!isSaved) {
     writeText(recordPath, encodeRunRecord(record));
-    writeMemberLogs(record, folder, logs.size === 0 ? undefined : logs);
+    writeMemberLogs(record, folder, observed?.logs);
   }
   writeText(path, linkExplanation(await renderRunPage(record, {program, record: recordPath}, steps), 'index.html'));
 }

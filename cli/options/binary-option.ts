@@ -7,12 +7,15 @@ import {releaseFolder, releaseNamed} from '../../cluster/engines/binary/binary-c
 import {BINARIES_VARIABLE, otherPlaces} from '../../cluster/engines/binary/build-file.ts';
 import {findBuilds, type GivenBuild} from '../../cluster/engines/binary/find-builds.ts';
 import {goNoticesOf} from '../../cluster/engines/binary/go-notices.ts';
+import type {DownloadOutput} from '../../deployment/binaries/download-release.ts';
 import {pathOfBinary, pathOfRelease} from '../../deployment/binaries/given-binary.ts';
 import {type Build, buildOverride, nameOfBuild, type PlanOverride} from '../../history/overrides.ts';
 import {versionOf} from '../../server-core/release/release.ts';
 import {isNewerThanTables, modelOf} from '../../server-core/release/released.ts';
-import {downloadOutput} from '../output/download-progress.ts';
+import {progressLine} from '../output/progress-line.ts';
 import {namesPrevious, releaseBefore} from './previous-minor.ts';
+
+const downloadOutput = (): DownloadOutput => ({progress: progressLine(), warn: (line) => console.error(line)});
 
 /** Each build with the release that it is judged as, oldest first. Downloads releases that are named. Throws InputError. */
 export async function buildsAt(paths: readonly string[], option: string, baseline?: Build): Promise<[string, Build][]> {

@@ -6,15 +6,17 @@ import {cpuSeconds} from '../../base/host/cpu-time.ts';
 import {readText} from '../../base/host/files.ts';
 import type {UserOutput} from '../../base/host/user-output.ts';
 import {InputError} from '../../base/input-error.ts';
+import {isWorthObserving, observedRun} from '../../explain/repeat/observed-run.ts';
 import {explainRecord, obstacleToExplain} from '../../explain/save-explanation.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
 import {EXIT_VIOLATION, exitCodeOf} from '../exit-code.ts';
 import {showsProgress} from '../output/busy.ts';
+import {progressLine} from '../output/progress-line.ts';
 import {programName} from '../program-name.ts';
 import {announceProgram, failureTitle} from '../run/print-run.ts';
-import {progressLine, repeatAndTell} from './repeat.ts';
+import {repeatAndTell} from './repeat.ts';
 
 export const explainOutput = (): UserOutput => ({
   program: programName(),
@@ -44,7 +46,8 @@ export async function explainCommand(
   const obstacle = obstacleToExplain(recorded);
   if (obstacle !== undefined) throw new InputError(`${path}: ${obstacle}`);
   if (!json) announceFailure(recorded);
-  const {record, repeated} = await repeatAndTell(recorded, path, {runsCode: true});
+  const observed = isWorthObserving(recorded) && {played: observedRun(recorded, path).played};
+  const {record, repeated} = await repeatAndTell(recorded, path, {runsCode: true, ...observed});
   const {scenario, seed, verdict} = record;
   // The folder of the record stays its own, also if this version words its findings in another way.
   const run = repeated === undefined ? recorded : record;

@@ -3,6 +3,7 @@ import type {RepeatOptions, Repetition} from '../../explain/repeat/repeat-record
 import {repeatRecord} from '../../explain/repeat/repeat-record.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {EXIT_OK, exitCodeOf} from '../exit-code.ts';
+import {progressLine} from '../output/progress-line.ts';
 
 /** Throws InputError if this version cannot run the record. */
 export async function repeatAndTell(recorded: RunRecord, path: string, given: RepeatOptions = {}): Promise<Repetition> {
@@ -23,13 +24,4 @@ export function exitCodeAfter({record, repeated}: Repetition): number {
   const {reason, failure = 'recurs'} = repeated ?? {};
   const isAsRecorded = failure === 'recurs' && reason !== 'not-deterministic';
   return isAsRecorded || record.verdict === 'ok' ? EXIT_OK : exitCodeOf(record.verdict);
-}
-
-/** One line that is replaced, on a terminal only. */
-export function progressLine(work: string): {readonly show: (text: string) => void; readonly clear: () => void} {
-  const {isTTY} = process.stderr;
-  const write = (text: string) => {
-    if (isTTY) process.stderr.write(`\r\u001b[K${text}`);
-  };
-  return {show: (text) => write(`${work}: ${text}`), clear: () => write('')};
 }

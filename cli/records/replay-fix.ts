@@ -29,8 +29,8 @@ import {describePart, readSituation, tellingParts} from '../../history/situation
 import {counted, listed} from '../../reports/format.ts';
 import {debugLine, shellWord} from '../../reports/reproduce.ts';
 import {exitCodeOf} from '../exit-code.ts';
+import {progressLine} from '../output/progress-line.ts';
 import {programName} from '../program-name.ts';
-import {progressLine} from './repeat.ts';
 import {refuseRate} from './replay-bisect.ts';
 
 const RUN_COUNT_MIN = 20;

@@ -11,6 +11,7 @@ import {type ClientPackage, isIntermediary} from '../../history/through.ts';
 import type {Certainty} from '../../reports/story/story.ts';
 import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
+import type {RunOptions} from '../../scenarios/plan/run-plan.ts';
 
 /** A failed run of a plan. */
 export interface FailedRun {
@@ -91,6 +92,20 @@ export function failedRunIn(record: RunRecord, plan: Plan): FailedRun | undefine
   return {engine: virtualEngineOf(record), plan, seed, plant, record, finding};
 }
 
+/** The phase in which a run of binaries has shown its failure. Experiments save the later ones. Undefined: they need all. */
+export function lastPhaseOf({
+  engine,
+  record,
+  finding,
+}: Pick<FailedRun, 'engine' | 'record' | 'finding'>): RunOptions['lastPhase'] {
+  const mayBeOfExamination = finding.atEvent === undefined && finding.atUs === record.statistics.simulatedUs;
+  if (engine.program === 'model' || mayBeOfExamination) return undefined;
+  const isHealed = record.timeline.some((event) => event.kind === 'phase' && event.phase === 'heal');
+  const hasEndedRun =
+    (checkNamed(finding.check).harm === 'exit' || finding.step !== undefined) && !isIndependent(finding);
+  return hasEndedRun && !isHealed ? 'faults' : 'history';
+}
+
 /** The known bugs that an experiment can switch off. From outside, nothing shows whether a bug took part in a run. */
 export const switchableBugs = ({view}: VirtualEngine, releases: readonly string[]): readonly string[] =>
   view === 'inside' ? fixableBugsIn(releases) : [];
@@ -114,6 +129,9 @@ export function withFirstFinding(run: FailedRun): FailedRun {
 /** Is it about a user, or does an error of etcd speak of one? */
 export const isAboutUsers = ({check, user, error = ''}: Finding): boolean =>
   user !== undefined || checkNamed(check).topic === 'auth' || /\b(user|auth)\b/.test(error);
+
+/** Has a step of the operator failed? An audit can also follow a run that has no steps. */
+export const isOfStep = ({step, check}: Finding): boolean => step !== undefined && check !== 'audit';
 
 /** Did only members notice it? */
 export const isHidden = (finding: Finding): boolean => checkNamed(finding.check).harm === 'hidden';

@@ -14,7 +14,7 @@ import {repeatableOf} from './record-repeatable.ts';
 
 const SEEDS_MAX = 40;
 /** The rest of the budget is for the search for the cause. */
-const SEEDS_SHARE = 0.4;
+const SEEDS_SHARE = 0.2;
 
 /** `diagnosis` absent: none of the runs fails in the same way. */
 export interface OnModel {

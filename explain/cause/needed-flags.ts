@@ -25,17 +25,16 @@ function comesTooEarly({engine, seed, plant, record: failed}: FailedRun, plan: P
 
 /** The flags with whose default every tried seed passes. Flags that the budget leaves untried are omitted. */
 export function neededFlags(run: FailedRun, budget: Budget): Flags {
-  const {engine, plan, seed, plant, finding} = run;
+  const {plan, seed, finding} = run;
   const {cluster} = plan;
-  const failsWith = (one: number): boolean =>
-    findingLike(finding, findingsOf({engine, plan, seed: one, plant})) !== undefined;
+  const failsWith = (one: number): boolean => findingLike(finding, findingsOf({...run, seed: one})) !== undefined;
   const isNeeded = (name: string): boolean => {
     const {[name]: _, ...flags} = cluster.flags;
     const changed = {...plan, cluster: {...cluster, flags}};
     // Another failure can end a run before this one would show.
     const passes = (one: number): boolean => {
       if (budget.isSpent) return false;
-      const found = findingsOf({engine, plan: changed, seed: one, plant});
+      const found = findingsOf({...run, plan: changed, seed: one});
       const hasEnded =
         isBroken(found) || found.findings.some((other) => other.kind === 'violation' && !isIndependent(other));
       return !hasEnded && findingLike(finding, found) === undefined;

@@ -10,7 +10,7 @@ import {type Budget, costOf} from '../repeat/budget.ts';
 import type {Experiment, Observed} from '../repeat/experiments.ts';
 import {runExperiment} from '../repeat/experiments.ts';
 import type {Diagnosis, FailedRun} from './failure.ts';
-import {findingLike, isHidden, switchableBugs} from './failure.ts';
+import {findingLike, isHidden, lastPhaseOf, switchableBugs} from './failure.ts';
 import {movedPlan} from './other-release.ts';
 import type {OwnCondition} from './own-condition.ts';
 import {conditionOfAll} from './own-condition.ts';
@@ -19,7 +19,7 @@ import {endingIn, needsOf, resultOf} from './reach.ts';
 import type {Difference, Repeatable} from './repeatable.ts';
 import {without} from './repeatable.ts';
 
-type PlanRun = Pick<FailedRun, 'engine' | 'plan' | 'seed' | 'plant'>;
+type PlanRun = Pick<FailedRun, 'engine' | 'plan' | 'seed' | 'plant'> | FailedRun;
 
 /** A run that passes lasts longer than one that fails, because clients must show afterwards that the cluster works. */
 const PATIENCE = 2;
@@ -47,11 +47,13 @@ const RESULTS = new WeakMap<Plan, Map<string, Result>>();
 export function findingsOf(run: PlanRun, difference: Difference = {}, untilEvent?: number): Result {
   const results = RESULTS.getOrInsertComputed(run.plan, () => new Map<string, Result>());
   const {move, fixes = [], isWithoutPlant} = difference;
-  const wholeKey = [run.seed, isWithoutPlant ? undefined : run.plant, move?.from, move?.to, ...fixes].join();
+  // A run that passes must show that it has, so only the examination can be saved.
+  const lastPhase = 'finding' in run && lastPhaseOf(run) !== undefined ? 'history' : undefined;
+  const wholeKey = [run.seed, lastPhase, isWithoutPlant ? undefined : run.plant, move?.from, move?.to, ...fixes].join();
   const cutKey = `${wholeKey} until ${untilEvent}`;
   const known = results.get(wholeKey) ?? results.get(cutKey);
   if (known !== undefined) return known;
-  const {record} = runExperiment({...experimentOf(run, difference), untilEvent});
+  const {record} = runExperiment({...experimentOf(run, difference), untilEvent, lastPhase});
   const result = resultOf(record);
   results.set(record.statistics.eventCount === untilEvent ? cutKey : wholeKey, result);
   return result;

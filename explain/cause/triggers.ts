@@ -35,7 +35,8 @@ type Message = Readonly<Record<string, unknown>>;
 const isMessage = (value: unknown): value is Message =>
   typeof value === 'object' && value !== null && !Array.isArray(value) && !('$' in value);
 
-const fieldsIn = (message: Message): string[][] =>
+/** The paths of the fields that few requests have. */
+export const fieldsIn = (message: Message): string[][] =>
   Object.entries(message).flatMap(([name, value]) => {
     if (USUAL_FIELDS.includes(name)) return [];
     const isNested = isMessage(value) && Object.keys(value).length > 0;

@@ -1,5 +1,6 @@
 // explain/cause/variants.ts: the table "what makes it pass": the runs of the proof, and the same seeds with other changes.
 
+import {isDeepStrictEqual} from 'node:util';
 import {DEFAULTS} from '../../base/defaults.ts';
 import {bugLabel, listed} from '../../reports/format.ts';
 import {THE_CAUSE} from '../../reports/story/cause-text.ts';
@@ -81,7 +82,10 @@ function otherPlans(plan: Plan): {readonly change: string; readonly plan: Plan}[
     plan: {...plan, faults: faults.filter((_, at) => at !== index)},
   }));
   const killed = withKills(plan);
-  const kill = killed === undefined ? [] : [{change: 'with kill -9 instead of the power cut', plan: killed}];
+  const kill =
+    killed === undefined || isDeepStrictEqual(killed, plan)
+      ? []
+      : [{change: 'with kill -9 instead of the power cut', plan: killed}];
   const learners = voters === undefined ? [] : [{change: WITHOUT_LEARNERS, plan: voters}];
   return [...learners, ...kill, ...fewer, ...withoutSnapshots(plan)].filter((row) => validPlan(row.plan) !== undefined);
 }

@@ -1,15 +1,16 @@
 // explain/repeat/experiments.ts: runs a plan or a journal for an explanation, and charges the run to the budget.
 
-import type {VirtualEngine} from '../../history/engine.ts';
+import {MODEL, type VirtualEngine} from '../../history/engine.ts';
 import type {JudgedJournal} from '../../library/journal/judge-journal.ts';
 import {judgeJournal} from '../../library/journal/judge-journal.ts';
-import type {Plan} from '../../scenarios/plan/plan.ts';
+import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
+import {type Plan, releasesOf} from '../../scenarios/plan/plan.ts';
 import type {RunOptions, RunOutcome} from '../../scenarios/plan/run-plan.ts';
 import {runPlan} from '../../scenarios/plan/run-plan.ts';
 import {brokenRecord, noteError} from './broken-runs.ts';
 import {costOf, costOfRun, spend} from './budget.ts';
 
-export interface Experiment extends Pick<RunOptions, 'seed' | 'plant' | 'fixes' | 'untilEvent'> {
+export interface Experiment extends Pick<RunOptions, 'seed' | 'plant' | 'fixes' | 'untilEvent' | 'lastPhase'> {
   readonly plan: Plan;
   readonly engine: VirtualEngine;
 }
@@ -30,6 +31,13 @@ export function runExperiment(experiment: Experiment): Observed {
   spend(costOf(observed.record));
   noteError(observed.record);
   return observed;
+}
+
+/** Does the plan pass on the model, with all known bugs fixed? An error of etcdsim is no pass, and no reason for a warning. */
+export function passesOnModel(plan: Plan, seed: number): boolean {
+  const {record} = observe({engine: MODEL, plan, seed, fixes: fixableBugsIn(releasesOf(plan))});
+  spend(costOf(record));
+  return record.verdict === 'ok';
 }
 
 /** The bytes of the inputs count too: they can contain large values, or a whole snapshot. */

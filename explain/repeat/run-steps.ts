@@ -26,16 +26,20 @@ const SHARE_BEFORE = 0.8;
 export function recordedSteps(
   record: RunRecord,
   onDifference?: (lacked?: FileNotNamed) => void,
-  observers: Pick<Observers, 'log'> = {},
 ): RecordedSteps | undefined {
   const isLong = record.statistics.eventCount > EVENT_COUNT_MAX || record.excerpt !== undefined;
   if (isLong || !isRepeatable(record)) return undefined;
   const steps = new StepRecording();
-  const replayed = replayedDigest(record, {...observers, steps});
+  const replayed = replayedDigest(record, {steps});
   if (replayed !== record.digest) {
     onDifference?.(replayed instanceof FileNotNamed ? replayed : undefined);
     return undefined;
   }
+  return stepsForPage(record, steps);
+}
+
+/** `steps`: of a replay of the record. */
+export function stepsForPage(record: RunRecord, steps: StepRecording): RecordedSteps {
   const aboutUs = Math.min(...record.findings.map(({atUs = Number.POSITIVE_INFINITY}) => atUs));
   const messages = steps.messages.flatMap((message): MemberMessage[] => {
     const text = messageText(message);

@@ -83,3 +83,16 @@ test('a plan that fails for another reason is rejected', () => {
   const {search} = searchOf(() => true, {hasCause: () => false});
   expect([search.attempt(keys(1)), search.best.plan]).toEqual([false, plan]);
 });
+
+test('on trust, a change takes one run with a new seed, and a result that fails rarely is undone', () => {
+  const {search, seeds} = searchOf((keyCount) => keyCount > 1 || seeds.length === 1);
+  const shrinksTo = (keyCount: number): boolean =>
+    search.onTrust(
+      () => {
+        seeds.length = 0;
+        expect([search.attempt(keys(keyCount)), seeds.length, seeds.includes(1)]).toEqual([true, 1, false]);
+      },
+      () => search.isReliable,
+    );
+  expect([shrinksTo(5), shrinksTo(1), search.best.plan.traffic.keyCount]).toEqual([true, false, 5]);
+});

@@ -3,15 +3,14 @@
 // fail. A changed plan runs with them first, then with new seeds, and needs new witnesses. The less its runs cost, the more seeds it gets.
 
 import {InputError} from '../../base/input-error.ts';
-import {apiCallsOf, requestCountOf} from '../../cluster/clients/requests/request-schema.ts';
 import type {Transcript} from '../../cluster/control/members/transcript.ts';
-import {Moments} from '../../cluster/evidence/moments.ts';
+import type {Moments} from '../../cluster/evidence/moments.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
-import {repetitionCountOf} from '../../scenarios/plan/repetitions.ts';
 import {validPlan} from '../../scenarios/plan/valid-plan.ts';
 import {Budget, costOf} from '../repeat/budget.ts';
 import type {Change} from './plan-changes.ts';
+import {differenceOf, hasSameSchedule, lacksAid, partsOf} from './plan-differences.ts';
 import {withoutEmptyRepeat} from './plan-moves.ts';
 
 /** Runs the plan with the seed. Returns the record if it fails in the same way. A run with more events than `eventCountMax` does not count. */
@@ -24,6 +23,11 @@ export interface Witness {
   readonly record: RunRecord;
 }
 
+export interface Observation {
+  readonly transcript: Transcript;
+  readonly moments: Moments;
+}
+
 export interface ShrinkLimits {
   readonly trialsMax: number;
   readonly budget: Budget;
@@ -34,7 +38,9 @@ export interface ShrinkLimits {
   /** The members are binaries. Even their shortest runs have many events, and a comparison needs a frequent failure. */
   readonly isBinary?: boolean | undefined;
   /** Repeats a run, to learn what exactly it has sent, and for which moments its faults could wait. */
-  readonly transcribe?: ((record: RunRecord, moments: Moments) => Transcript) | undefined;
+  readonly observe?: ((record: RunRecord) => Observation) | undefined;
+  /** Does the plan pass on the model of a correct etcd? */
+  readonly isRight?: ((plan: Plan, seed: number) => boolean) | undefined;
   /** True ends the search: the run is small enough. */
   readonly isEnough?: ((best: RunRecord) => boolean) | undefined;
 }
@@ -78,7 +84,7 @@ const SMALL_COST = 4_000;
 const MEDIUM_COST = 10_000;
 
 /** With which seeds a changed plan runs. */
-type Seeds = 'witnesses' | 'one' | 'new';
+type Seeds = 'witnesses' | 'one' | 'new' | 'one new';
 
 interface Found {
   readonly witnesses: readonly Witness[];
@@ -121,17 +127,6 @@ export const failureUsOf = ({findings, statistics}: RunRecord): number =>
 const lengthOf = (run: Witness): number =>
   run.plan.repeat === undefined ? operationsOf(run) : failureUsOf(run.record);
 const shortestFirst = (runs: readonly Witness[]): Witness[] => runs.toSorted((a, b) => lengthOf(a) - lengthOf(b));
-const choosesLeader = ({cluster, requests}: Plan): boolean =>
-  cluster.memberCount > 1 && apiCallsOf(requests).some(({rpc}) => rpc === 'Maintenance/MoveLeader');
-const aidsOf = (plan: Plan): number[] => [
-  Number(choosesLeader(plan)),
-  plan.faults.filter((one) => one.kind === 'function' && one.how === 'stall').length,
-  repetitionCountOf(plan),
-];
-/** Without the choice of the leader, a stall or some repetitions, many seeds still fail, which a few runs do not tell from all. */
-const lacksAid = (plan: Plan, before: Plan): boolean =>
-  aidsOf(before).some((count, at) => (aidsOf(plan)[at] ?? 0) < count);
-const partsOf = ({faults, steps, requests}: Plan): number => faults.length + steps.length + requestCountOf(requests);
 
 export class BestPlan {
   /** Of the witnesses, the one with the fewest operations. */
@@ -147,6 +142,7 @@ export class BestPlan {
   private share = 1;
   private spareCost = 0;
   private readonly samples = new WeakMap<Plan, Sample>();
+  private readonly twice = new WeakMap<Plan, boolean>();
   private readonly tried = new Set<string>();
   /** By what a change has set: the size of the plan with which it did not work. */
   private readonly rejected = new Map<string, {readonly cost: number; readonly parts: number}>();
@@ -193,6 +189,13 @@ export class BestPlan {
     return true;
   }
 
+  /** For a change after which a plan may fail without any bug. */
+  attemptIfRight(change: Change): boolean {
+    const changed = this.isOver() ? undefined : change(this.best.plan);
+    const plan = changed && validPlan(changed);
+    return plan !== undefined && this.limits.isRight?.(plan, this.best.seed) === true && this.attempt(() => plan);
+  }
+
   /** Each attempt of `work` takes a single run, with the seed of the best plan. Nothing is known of other seeds afterwards. */
   withOneSeed(work: () => void): void {
     this.withSeeds('one', work);
@@ -201,6 +204,18 @@ export class BestPlan {
   /** For a plan that fails with most seeds: each attempt of `work` must fail with new ones, so that it stays so. */
   withNewSeeds(work: () => void): void {
     this.withSeeds('new', work);
+  }
+
+  /**
+   * Most failures come with every seed, and confirming each change would triple the cost. So each attempt of `work` takes
+   * a single run with a new seed, and only the result is confirmed. False: it was not, and the changes are undone.
+   */
+  onTrust(work: () => void, isConfirmed: () => boolean): boolean {
+    const {best, witnesses, frequency} = this;
+    this.withSeeds('one new', work);
+    if (isConfirmed()) return true;
+    Object.assign(this, {best, witnesses, frequency});
+    return false;
   }
 
   private withSeeds(seeds: Seeds, work: () => void): void {
@@ -214,7 +229,7 @@ export class BestPlan {
   private runNewSeeds(plan: Plan): Found | undefined {
     const witnesses: Witness[] = [];
     // Runs with repetitions cost more, and more repetitions can make up for a change that was accepted by luck.
-    const usual = plan.repeat === undefined ? WITNESSES : WITNESSES - 1;
+    const usual = this.seeds === 'one new' ? 1 : plan.repeat === undefined ? WITNESSES : WITNESSES - 1;
     const wanted = lacksAid(plan, this.best.plan) ? WITNESSES_WITHOUT_AID : usual;
     for (let passes = 0; witnesses.length < wanted;) {
       const run = this.run(plan, this.newSeed++, 'once');
@@ -244,10 +259,8 @@ export class BestPlan {
   }
 
   /** Of the best run; undefined: there is no way or no budget to repeat it. */
-  observe(): {readonly transcript: Transcript; readonly moments: Moments} | undefined {
-    const moments = new Moments();
-    const transcript = this.isOver() ? undefined : this.limits.transcribe?.(this.best.record, moments);
-    return transcript && {transcript, moments};
+  observe(): Observation | undefined {
+    return this.isOver() ? undefined : this.limits.observe?.(this.best.record);
   }
 
   /** Do most seeds of the best plan fail? */
@@ -257,9 +270,14 @@ export class BestPlan {
 
   /** As `!isReliable`, but a costly plan gets only two seeds. */
   get seemsNarrow(): boolean {
-    if (!this.isCostly) return !this.isReliable;
-    const fails = (): boolean => !this.isOver() && this.run(this.best.plan, this.newSeed++, 'once') !== undefined;
-    return !(fails() && fails());
+    return this.isCostly ? !this.failsTwice : !this.isReliable;
+  }
+
+  /** Does the best plan fail with the next two seeds? */
+  get failsTwice(): boolean {
+    const {plan} = this.best;
+    const fails = (): boolean => !this.isOver() && this.run(plan, this.newSeed++, 'once') !== undefined;
+    return this.twice.getOrInsertComputed(plan, () => fails() && fails());
   }
 
   /** Do so many fail that a single new seed says something? */
@@ -477,20 +495,5 @@ export class BestPlan {
   }
 }
 
-/** Faults and times matter to other seeds, even if they do not to this one. */
 const isSameRun = (run: Witness, best: Witness): boolean =>
-  run.record.digest === best.record.digest &&
-  run.plan.safetyUs === best.plan.safetyUs &&
-  scheduleText(run.plan) === scheduleText(best.plan);
-
-const scheduleText = ({faults, steps, requests}: Plan): string => JSON.stringify([faults, steps, requests]);
-
-/** The fields that the changed plan has set, with their values. Empty: none. */
-function differenceOf(plan: Plan, changed: Plan): string {
-  const fieldsOf = ({cluster, world, traffic, ...rest}: Plan): string[] =>
-    [cluster, world, traffic, rest].flatMap((part) => Object.entries(part).map((field) => JSON.stringify(field)));
-  const before = new Set(fieldsOf(plan));
-  return fieldsOf(changed)
-    .filter((field) => !before.has(field))
-    .join();
-}
+  run.record.digest === best.record.digest && hasSameSchedule(run.plan, best.plan);

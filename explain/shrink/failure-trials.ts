@@ -11,7 +11,7 @@ import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import {releasesOf} from '../../scenarios/plan/plan.ts';
 import type {Diagnosis, FailedRun} from '../cause/failure.ts';
-import {findingLike, isHidden, mainFinding} from '../cause/failure.ts';
+import {findingLike, isHidden, isOfStep, lastPhaseOf, mainFinding} from '../cause/failure.ts';
 import {findingsOf, findingsSoon, isExplainedBy} from '../cause/plan-runs.ts';
 import type {Difference} from '../cause/repeatable.ts';
 import {without} from '../cause/repeatable.ts';
@@ -126,6 +126,7 @@ export class FailureTrials {
   readonly failsAlike = (plan: Plan, seed: number, eventCountMax?: number): RunRecord | undefined => {
     const {original} = this;
     if (plan === original.plan && seed === original.seed) return original.record;
+    if (isOfStep(original.finding) && original.plan.steps.length > 0 && plan.steps.length === 0) return undefined;
     // With too little time to recover, a cluster fails without any bug.
     if (this.isUnexplained && plan.livenessUs < original.plan.livenessUs) return undefined;
     if (
@@ -136,7 +137,11 @@ export class FailureTrials {
     const key = JSON.stringify([seed, eventCountMax, plan]);
     const {made} = this.demands;
     const {engine, plant} = original;
-    const record = made?.get(key) ?? runExperiment({engine, plan, seed, plant, untilEvent: eventCountMax}).record;
+    const ends = {
+      untilEvent: eventCountMax,
+      lastPhase: original.kept === undefined ? lastPhaseOf(original) : undefined,
+    };
+    const record = made?.get(key) ?? runExperiment({engine, plan, seed, plant, ...ends}).record;
     if (this.failure === undefined) made?.set(key, record);
     const run = record.verdict === 'violation' ? this.failedRun(plan, record) : undefined;
     const isCut = record.statistics.eventCount === eventCountMax;

@@ -30,6 +30,11 @@ const TURNS: readonly Turn[] = [
   {reliable: 0.45, removal: 0.7},
   {reliable: 0.8, removal: 0.92},
 ];
+/** Here each removal comes first. The first turn leaves enough to begin again. */
+const TURNS_ON_TRUST: readonly Turn[] = [
+  {removal: 0.6, reliable: 0.65},
+  {removal: 0.88, reliable: 0.92},
+];
 const REPEATING_SHARE = 0.6;
 const REPEATED_CUTS_SHARE = 0.7;
 const TURNS_OF_REPEATED: readonly Turn[] = [
@@ -56,6 +61,7 @@ export class ListedPhases {
   run(): void {
     const {search, removals} = this;
     if (!this.repeats) search.within(LARGE_PARTS_SHARE, () => search.withOneSeed(removals.cutLargeParts));
+    if (search.isBinary && !this.repeats && search.failsTwice && this.finishOnTrust()) return;
     // A plan that is still large has lost its failure with each cut, and would lose it with most other removals too.
     if (!this.repeats && this.isLarge && search.seemsNarrow)
       search.within(REPEATING_SHARE, () => repeatEnd(search, this.removals.endUs(), 0));
@@ -69,6 +75,31 @@ export class ListedPhases {
 
   private get isLarge(): boolean {
     return this.plan.faults.length > FEW_FAULTS || callsOf(this.plan).length > MANY_CALLS;
+  }
+
+  /** False: a result has failed with too few seeds, so each change must be confirmed. */
+  private finishOnTrust(): boolean {
+    const {search, removals} = this;
+    const remove = (): void => {
+      removals.removeSubjects();
+      removals.removeAll();
+    };
+    for (const shares of TURNS_ON_TRUST) {
+      let isFinished = false;
+      const isConfirmed = search.onTrust(
+        () => {
+          isFinished = search.within(shares.removal, remove);
+        },
+        () => {
+          search.within(shares.reliable, () => makeReliable(search, removals.endUs()));
+          return !search.seemsNarrow;
+        },
+      );
+      if (!isConfirmed) return false;
+      if (isFinished) return true;
+    }
+    search.isEarly = true;
+    return true;
   }
 
   private finishWithoutRepetitions(): void {

@@ -9,6 +9,7 @@ import {type Plan, parsePlan} from '../../scenarios/plan/plan.ts';
 import {isRepeated} from '../../scenarios/plan/repetitions.ts';
 import {Budget} from '../repeat/budget.ts';
 import {runExperiment} from '../repeat/experiments.ts';
+import {observationOf} from '../repeat/observed-run.ts';
 import {transcriptOf} from '../script/transcript-of.ts';
 import {actionList} from '../story/actions/action-list.ts';
 import {callsOf} from './request-changes.ts';
@@ -57,8 +58,7 @@ const failedCount = (trial, plan: Plan) => seedsFrom(9_000, 20).filter((seed) =>
 function shrunk(plan: Plan, trial) {
   const seed = seedsFrom(1, 300).find((one) => trial(plan, one));
   expect(failedCount(trial, plan)).toBeLessThan(5);
-  const transcribe = (record, moments) => transcriptOf(record, 'test', moments);
-  const small = shrinkPlan(plan, seed, trial, {trialsMax: 600, budget: new Budget(250_000), transcribe});
+  const small = shrinkPlan(plan, seed, trial, {trialsMax: 600, budget: new Budget(250_000), observe: observationOf});
   expect(isLarger(small, {plan, record: trial(plan, seed)})).toBe(false);
   expect(isLarger({plan, record: trial(plan, seed)}, small)).toBe(true);
   expect(failedCount(trial, small.plan)).toBeGreaterThanOrEqual(10);

@@ -4,8 +4,10 @@
 import {partsByHalves} from '../../base/halves.ts';
 import {type AuditParts, isOptionalPart} from '../../cluster/setup/steps/audit-settings.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
+import {hasOneAudit} from './audit-calls.ts';
 import type {BestPlan} from './best-plan.ts';
-import type {Change} from './plan-changes.ts';
+import {allOf, type Change} from './plan-changes.ts';
+import {withSilentClients} from './request-changes.ts';
 
 /** With more parts, a second pass costs more than it is worth. */
 const FEW_PARTS = 40;
@@ -39,6 +41,28 @@ const withMembers =
   (memberCount: number): Change =>
   (plan) =>
     memberCount < plan.cluster.memberCount ? {...plan, cluster: {...plan.cluster, memberCount}} : undefined;
+
+/**
+ * Most wrong results need only the part that has them, and no peer. That guess, or else all parts on a lone member, saves
+ * the trials with the whole cluster. False: neither fails.
+ */
+export function cutToFailedPart(search: BestPlan): boolean {
+  const {plan, record} = search.best;
+  const [made] =
+    record.findings.some(({check}) => check === 'audit') && hasOneAudit(plan)
+      ? (search.observe()?.transcript.audits ?? [])
+      : [];
+  if (made === undefined) return false;
+  const last = Object.keys(made).at(-1) ?? '';
+  const own = Object.entries(made).filter(([path]) => !isOptionalPart(path) || isWithin(last, path));
+  const untilAudit: Change = (one) => ({
+    ...one,
+    steps: one.steps.slice(0, 1 + one.steps.findIndex(({kind}) => kind === 'audit')),
+  });
+  return [Object.fromEntries(own), made].some((parts) =>
+    search.attempt(allOf([withParts(() => parts), untilAudit, withMembers(1), withSilentClients])),
+  );
+}
 
 export function shrinkAudits(search: BestPlan): void {
   const made = search.observe()?.transcript?.audits;

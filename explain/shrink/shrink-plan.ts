@@ -50,7 +50,8 @@ import {
 import {withMemberCount, withShortGaps} from './plan-moves.ts';
 import {singleProgramFaults} from './program-changes.ts';
 import {withSilentClients} from './request-changes.ts';
-import {shrinkAudits} from './shrink-audit.ts';
+import {cutToFailedPart, shrinkAudits} from './shrink-audit.ts';
+import {shrinkAuditCalls} from './shrink-audit-calls.ts';
 import {RequestShrinker} from './shrink-requests.ts';
 import {cutThrough, shrinkThrough} from './shrink-through.ts';
 import {cutTls, shrinkTls} from './shrink-tls.ts';
@@ -134,7 +135,7 @@ class Shrinker {
     const safe = allOf([...reading, withPinnedFunctions(this.record), (plan) => untilFailure(plan, this.endUs)]);
     const cutLargeParts = (): void => {
       requests.removeCluster(safe, () => this.endUs);
-      this.removeLastSteps();
+      if (!search.isBinary) this.removeLastSteps();
       narrowStalls(search, this.endUs);
       if (!this.record.findings.some(isExit)) requests.removeEnd();
       requests.removeBeginning();
@@ -162,6 +163,8 @@ class Shrinker {
       this.each(this.plan.faults.map((_, index) => atEarlierHit(index)));
       this.removeGaps();
       requests.remove();
+      // The simpler requests of the last round have made nothing needless, so the rest would fail again.
+      if (search.isBinary && round > 0 && this.plan === before) break;
       search.attempt(withSilentClients);
       if (this.plan.traffic.operationsPerSecond >= 1) this.removeTraffic();
       search.attempt(withKills);
@@ -193,6 +196,7 @@ class Shrinker {
   private shrinkAudited(): void {
     const {search} = this;
     search.withOneSeed(() => {
+      if (cutToFailedPart(search)) return;
       search.attempt(withSilentClients);
       this.removeLastSteps();
     });
@@ -204,6 +208,7 @@ class Shrinker {
       this.hasNeededSteps ||= !search.isEarly;
       search.attempt(withSilentClients);
       this.each(SIMPLER);
+      shrinkAuditCalls(search);
     });
   }
 

@@ -4,6 +4,7 @@
 import {isDeepStrictEqual} from 'node:util';
 import {partsByHalves, withoutPart} from '../../base/halves.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
+import {isOfStep} from '../cause/failure.ts';
 import type {BestPlan} from './best-plan.ts';
 import {guessesFor} from './likely-requests.ts';
 import {tieEarly, untilFailure} from './make-reliable.ts';
@@ -19,10 +20,12 @@ import {
   withEachCall,
   withoutCalls,
   withoutOptions,
+  withSilentClients,
 } from './request-changes.ts';
 import {unlikelySubjects, withoutFlags, withPlainPuts} from './subjects.ts';
 import {fromTime, quietTimes} from './without-beginning.ts';
 import {withoutIdleFaults} from './without-chance.ts';
+import {withoutStepsAfter} from './without-steps.ts';
 
 /** With more calls, single fields are not worth their trials. */
 const FEW_CALLS = 25;
@@ -50,12 +53,19 @@ export class RequestShrinker {
     const noReads = onlyCalls(guessesFor(search.best.record).isNoRead);
     if (!attempt(...calm, alone, ...unlikelySubjects(search.best.record), withoutOptions))
       attempt(...calm, alone, noReads);
-    if (!attempt(withoutIdleFaults(search.best.record, endUs()))) attempt();
+    const cutEnd = (...more: readonly Change[]): boolean =>
+      attempt(withoutIdleFaults(search.best.record, endUs()), ...more);
+    // A run of binaries is observed as it is, because its page needs that replay anyway.
+    if (!search.isBinary && !cutEnd()) attempt();
     const {record} = search.best;
     const {transcript, moments} = search.observe() ?? {};
+    const hasFailedStep = record.findings.slice(0, 1).some(isOfStep);
+    const stepsAlone = [withoutStepsAfter(moments, endUs()), onlyCalls(() => false), withSilentClients];
+    if (search.isBinary && hasFailedStep && (attempt(...stepsAlone, withoutFaults) || attempt(...stepsAlone))) return;
     const sequences = transcript === undefined ? [] : plansInSequence(record, transcript, endUs());
     const guessed = sequences.slice(0, 1).map((sequence) => allOf([sequence, noReads]));
     if ([...guessed, ...sequences].some((change) => attempt(change))) return;
+    if (search.isBinary && !cutEnd(withoutStepsAfter(moments, endUs())) && !cutEnd()) attempt();
     if (moments !== undefined) tieEarly(search, {record, moments, untilUs: endUs()});
     if (!search.attemptLargeCut(allOf([withoutSteps, alone]))) attempt(...calm);
   }

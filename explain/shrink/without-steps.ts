@@ -14,6 +14,12 @@ function after<One extends Move>(move: One, atUs: number, member: string | undef
   return {...move, atUs: atUs + (move.when?.afterUs ?? 0), when: undefined, target};
 }
 
+/** Without the steps that had not begun at that time. */
+export const withoutStepsAfter =
+  (moments: Moments | undefined, untilUs: number): Change =>
+  (plan) =>
+    moments && {...plan, steps: plan.steps.slice(0, moments.steps.filter(({atUs}) => atUs <= untilUs).length)};
+
 /** No move waits for a step. With the same seed, each begins as it did. */
 export const withTimesOfSteps =
   ({steps}: Moments): Change =>

@@ -74,6 +74,12 @@ function failedRequest(seen: Seen, transcript: Transcript | undefined): Trigger 
   return transcript && sent && triggerOf(seen, transcript, sent);
 }
 
+/** Undefined: the call that has failed is not known. */
+export function failedRpcOf(seen: Seen, transcript: Transcript): string | undefined {
+  const {rpc, text} = failedRequest(seen, transcript) ?? {};
+  return text === undefined ? undefined : rpc;
+}
+
 /** A module other than etcd's has its version in its path. Go's own files are in its folder, or have no domain with -trimpath. */
 const OF_LIBRARY = /^(?!.*go\.etcd\.io\/).*@v\d|\/go[\d.-]*\/src\/[^./]+\/|^[^./]+\//;
 

@@ -35,12 +35,15 @@ export interface Told extends Pick<Story, 'cause' | 'variants' | 'harmsClients' 
   readonly title?: Headline | undefined;
   /** Becomes a part of the title. */
   readonly needed: Needed;
+  /** See Lead. */
+  readonly variations?: string | undefined;
   /** Of the small run. Absent: the story has no list of actions. */
   readonly transcript?: Transcript | undefined;
 }
 
 /** `seen`: the small run. */
-export function storyOf(found: Seen, {originalRun, command, title: given, needed, transcript, ...rest}: Told): Story {
+export function storyOf(found: Seen, told: Told): Story {
+  const {originalRun, command, title: given, needed, transcript, variations, ...rest} = told;
   if (found.finding.check === 'program')
     return programStory(found.record, found.finding, {...rest, originalRun, command});
   const seen = {...found, finding: asLostWrite(found)};
@@ -66,7 +69,11 @@ export function storyOf(found: Seen, {originalRun, command, title: given, needed
     run: {scenario, seed, releases, command, codeVersion, digest},
     severity: severityOf(found.finding),
     component: componentOf(found.finding),
-    lead: {...leadOf(found, transcript), ...(conditions !== undefined && {conditions})},
+    lead: {
+      ...leadOf(found, transcript),
+      ...(conditions !== undefined && {conditions}),
+      ...(variations !== undefined && {variations}),
+    },
     events,
     ...(actions && {actions: actions.lines, timedActions: actions.timed, small: counted(rest.small, actions)}),
     lastLines: lastLinesOf(found),

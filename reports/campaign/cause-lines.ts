@@ -61,7 +61,12 @@ function entriesOf(causes: readonly ReportedCause[], report: CampaignReport, fol
     // They are always shown, and an experiment can quote a huge request.
     const notes = cause.regression === undefined ? whole : clipped(whole, NOTES_LENGTH_MAX);
     const hasPlace = (cause.stack ?? cause.handler) !== undefined;
-    const lead = [hasPlace ? `In ${whereText(cause)}` : '', requestText(cause), cause.conditions].filter(Boolean);
+    const lead = [
+      hasPlace ? `In ${whereText(cause)}` : '',
+      requestText(cause),
+      cause.variations,
+      cause.conditions,
+    ].filter(Boolean);
     return {
       title: `${head}${clipped(cause.title, titleWidth).padEnd(titleWidth)}${rateText(cause, report).padStart(rateWidth)}`,
       facts: [

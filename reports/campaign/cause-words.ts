@@ -168,6 +168,7 @@ const leadText = (cause: ReportedCause): string =>
     regressionText(cause),
     cause.component && `In ${whereText(cause)}`,
     requestText(cause),
+    cause.variations,
     cause.conditions,
   );
 

@@ -104,6 +104,7 @@ function causeDetails(cause: ReportedCause, report: CampaignReport): string {
   const facts = [
     `Name: ${nameText(cause)}.`,
     cause.request === undefined ? '' : `${requestText(cause)}.`,
+    cause.variations === undefined ? '' : `${cause.variations}.`,
     cause.conditions === undefined ? '' : `${cause.conditions}.`,
     foldedText(cause),
     share && `Runs: ${share}.`,

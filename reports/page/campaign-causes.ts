@@ -111,7 +111,7 @@ function causeDetails(cause: ReportedCause, report: CampaignReport): HTMLElement
   return h(
     'div',
     {class: 'more'},
-    note(requestText(cause)),
+    note(dotted(requestText(cause), cause.variations ?? '')),
     note(foldedText(cause)),
     cause.stack && h('pre', {}, stackLines(cause).join('\n')),
     cause.symptoms && symptomList(cause.symptoms),

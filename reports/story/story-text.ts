@@ -5,6 +5,7 @@ import {counted, reproductionTitle} from '../format.ts';
 import {isOnlyExpected, promiseOf} from '../guarantees.ts';
 import {type BinaryCommands, shellWord} from '../reproduce.ts';
 import {causeLines, isNewInBinary, modelLines, REPORT_PRIVATELY, secondNote, unknownText} from './cause-text.ts';
+import {requestText} from './lead-text.ts';
 import type {RunSize, Story, StoryFrame, Variant} from './story.ts';
 import {isReduced, plain} from './story.ts';
 
@@ -112,6 +113,7 @@ export function storyLines(
   if (!harmsClients && story.isInProgram !== true) lines.push('No client was harmed in the runs that were tried.');
   // The unchanged run alone says nothing about what makes it pass.
   if (variants.length > 1) lines.push(variantsText(variants));
+  if (story.lead?.variations !== undefined) lines.push(requestText(story.lead), `${story.lead.variations}.`);
   if (cause.kind === 'known-bug') lines.push(`Affected: ${cause.affects}`, `What to do: ${cause.workaround}`);
   lines.push(...actionLines(story));
   // A run from which nothing was removed is the smallest one only if the search has tried everything.

@@ -84,6 +84,8 @@ export interface Lead {
   readonly conditions?: string | undefined;
   /** The request that has failed, as it was sent. Absent: it is not known, or there is none. */
   readonly request?: string | undefined;
+  /** As in 'Passes with the header Authorization'. Absent: no variation of that request is known to pass. */
+  readonly variations?: string | undefined;
   /** Of the goroutine that has crashed, hangs or was leaked: etcd's own frames, innermost first. */
   readonly stack?: readonly StoryFrame[] | undefined;
   /** If the run shows no stack: the function that handles the request. */

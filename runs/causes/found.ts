@@ -76,6 +76,7 @@ const frame = z.object({name: z.string(), file: z.string(), line: z.int()});
 const lead = z.object({
   conditions: z.string().optional(),
   request: z.string().optional(),
+  variations: z.string().optional(),
   stack: z.array(frame).readonly().optional(),
   handler: frame.optional(),
 });

@@ -11,7 +11,8 @@ import type {Finding} from '../../history/findings/finding.ts';
 import type {LeftOutName} from '../../history/left-out.ts';
 import type {Call, CallResult, Client} from '../../server-core/client/client.ts';
 import type {AuthenticateResponse} from '../../server-core/etcdserverpb/auth-messages.ts';
-import {type AuditedCluster, Auditor, callTo, RETRY_US, type Route} from './auditor.ts';
+import {type AuditedCluster, Auditor, RETRY_US} from './auditor.ts';
+import {callTo, type Route} from './calls.ts';
 import {type Expected, expectResult, isExpected, WrongResult} from './expect.ts';
 import {Parts} from './parts.ts';
 
@@ -97,6 +98,10 @@ export class AuditorAfterRun extends Auditor {
     if (error !== undefined && !isExpected(error, expected)) throw new Untestable(error);
     expectResult(id, what, error, expected);
     return result;
+  }
+
+  protected override memberOfCall(): undefined {
+    return undefined;
   }
 
   protected override clientOf(route: Route): Client {

@@ -12,13 +12,13 @@ import {untilMet} from '../../cluster/control/members/expectations.ts';
 import type {Transcript} from '../../cluster/control/members/transcript.ts';
 import {loggedFields} from '../../cluster/evidence/auth-calls.ts';
 import {RecordedClient} from '../../cluster/evidence/recorded-client.ts';
-import {callOf, outcomeOf} from '../../cluster/evidence/translate.ts';
+import {callOf, kvRequestOf, outcomeOf} from '../../cluster/evidence/translate.ts';
 import type {OperatedCluster} from '../../cluster/operator/audit-step.ts';
 import type {StartSpec} from '../../cluster/port.ts';
 import {clientAddress, curl, type HttpAnswer} from '../../cluster/protocol/etcdctl/commands.ts';
 import {settingsOfMember} from '../../cluster/setup/member-settings.ts';
 import {AUDIT_SYNC_KEY, type AuditSettings, requestTimeoutUsOf} from '../../cluster/setup/steps/audit-settings.ts';
-import type {Step} from '../../cluster/setup/steps/steps.ts';
+import type {Step, StepOf} from '../../cluster/setup/steps/steps.ts';
 import type {Waits} from '../../cluster/setup/waits.ts';
 import {describeRequest} from '../../history/findings/describe-operation.ts';
 import type {Finding} from '../../history/findings/finding.ts';
@@ -36,6 +36,8 @@ import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';
 import {ERR_USER_EMPTY} from '../../server-core/rpctypes/errors.ts';
 import type {ServerConfigInput} from '../../server-core/server/config.ts';
 import {Answers} from './answers.ts';
+import {AuditEnded, CallChanges, type ChangedCall} from './call-changes.ts';
+import {callTo, METHODS, type NamedRoute, type Route, type Rpc} from './calls.ts';
 import {
   type Expected,
   expectBetween,
@@ -52,19 +54,6 @@ import {callOrStream} from './streamed-call.ts';
 
 /** What receive() returns when a stream ends without an error. */
 export const ENDED = 'the stream has ended';
-
-/** Service and method: `Lease/LeaseGrant`. */
-export type Rpc = AfterLastDot<Method>;
-type AfterLastDot<Text> = Text extends `${string}.${infer Rest}` ? AfterLastDot<Rest> : Text;
-
-export const METHODS = Object.fromEntries(
-  Object.keys(RPCS).map((method) => [method.split('.').at(-1), method]),
-) as Record<Rpc, Method>;
-
-export const callTo = (rpc: Rpc, fields: object = {}): Call => ({
-  method: METHODS[rpc],
-  request: RPCS[METHODS[rpc]].request.make(fields),
-});
 
 /** The cluster of an audit. */
 export interface AuditedCluster extends OperatedCluster {
@@ -93,13 +82,6 @@ const LOOKS = 10;
 /** Between two looks at something that may take the whole patience. */
 export const RETRY_US = 200_000;
 
-/** Who sends a request, and to whom. */
-export interface Route {
-  readonly token?: string | undefined;
-  /** Absent: drawn. */
-  readonly member?: string;
-}
-
 /** Sends the requests of an audit. They are part of the history, so the checks of all runs judge the keys and values in the responses. */
 export class Auditor {
   readonly env: Env;
@@ -107,6 +89,7 @@ export class Auditor {
   readonly random: Random;
   readonly parts: Parts;
   readonly cluster: AuditedCluster;
+  readonly changes: CallChanges;
   readonly answers = new Answers(() => this.nowUs);
   /** By member and token. */
   private readonly clients = new Map<string, Client>();
@@ -117,8 +100,9 @@ export class Auditor {
   private term = 0;
   private readonly durationsUs: number[] = [];
 
-  constructor(env: Env, parts: Parts, cluster: AuditedCluster) {
+  constructor(env: Env, parts: Parts, cluster: AuditedCluster, step: Pick<StepOf<'audit'>, 'calls' | 'lastCall'> = {}) {
     this.env = env;
+    this.changes = new CallChanges(parts, step, cluster.transcript);
     this.random = parts;
     this.parts = parts;
     this.cluster = cluster;
@@ -177,15 +161,15 @@ export class Auditor {
 
   /** As beside(), for requests that may have to be cancelled. */
   start(requests: Fiber<unknown>): {readonly fiber: FiberHandle<void>; readonly awaited: () => Fiber<void>} {
-    let wrong: WrongResult | undefined;
+    let wrong: WrongResult | AuditEnded | undefined;
     const possible = this.ifPossible(requests);
     const {answers} = this;
     const guarded = function* (): Fiber<void> {
       try {
         yield* possible;
       } catch (error) {
-        if (!(error instanceof WrongResult)) throw error;
-        wrong = answers.attributed(error);
+        if (!(error instanceof WrongResult || error instanceof AuditEnded)) throw error;
+        wrong = error instanceof WrongResult ? answers.attributed(error) : error;
       }
     };
     const fiber = this.env.spawn('requests', guarded());
@@ -198,8 +182,16 @@ export class Auditor {
 
   /** Makes a call that must have the expected result. Returns the response; undefined: an expected error. */
   *call<T>(rpc: Rpc, fields: object, expected: Expected, route: Route = {}): Fiber<T | undefined> {
+    return yield* this.callAsChanged(rpc, this.changes.next(METHODS[rpc], fields), expected, route);
+  }
+
+  /** As call(). An omitted call has an empty response. */
+  *callAsChanged<T>(rpc: Rpc, changed: ChangedCall, expected: Expected, route: Route): Fiber<T | undefined> {
+    const {fields, isOmitted} = changed;
+    const to = this.routeOf(changed, METHODS[rpc], route);
+    if (isOmitted) return RPCS[METHODS[rpc]].response.make({}) as T;
     const what = `a request (${rpc} ${show(loggedFields(fields))})`;
-    const result = yield* this.send(rpc, what, callTo(rpc, fields), expected, route);
+    const result = yield* this.send(rpc, what, callTo(rpc, fields), expected, to);
     return result.kind === 'ok' ? (result.response as T) : undefined;
   }
 
@@ -215,10 +207,15 @@ export class Auditor {
 
   /** As call(), for an operation on keys. */
   *operate(request: KvRequest, expected: Expected = OK, route: Route = {}): Fiber<KvResponse | undefined> {
-    const outcome = outcomeOf(
-      request,
-      yield* this.send(request.kind, `a request (${describeRequest(request)})`, callOf(request), expected, route),
-    );
+    const whole = callOf(request);
+    const {method} = whole;
+    const changed = this.changes.next(method, whole.request);
+    const to = this.routeOf(changed, method, route);
+    if (changed.isOmitted) return undefined;
+    const call = changed.without === undefined ? whole : {...whole, request: RPCS[method].request.make(changed.fields)};
+    const sent = call === whole ? request : (kvRequestOf(method, call.request) ?? request);
+    const what = `a request (${describeRequest(sent)})`;
+    const outcome = outcomeOf(sent, yield* this.send(request.kind, what, call, expected, to));
     return outcome.kind === 'ok' ? outcome.response : undefined;
   }
 
@@ -438,6 +435,19 @@ export class Auditor {
     return this.cluster.transcript?.during(this.env.network.host, 'aside', fiber) ?? fiber;
   }
 
+  /** An omitted call draws its member too, so that later calls get the draws that they had. */
+  private routeOf(changed: ChangedCall, method: Method, route: Route): NamedRoute {
+    const drawn = route.member ?? this.memberOfCall();
+    const member = changed.member ?? drawn;
+    if (member !== undefined && !changed.isOmitted) this.changes.note(changed, method, {member});
+    return {...route, ...(member !== undefined && {member}), name: changed.name};
+  }
+
+  /** Undefined: each attempt of the call draws one. */
+  protected memberOfCall(): string | undefined {
+    return this.random.pick(this.cluster.running());
+  }
+
   private *missingRead(member: string): Fiber<string | undefined> {
     const timeoutUs = this.cluster.settings.electionUs;
     const result = yield* this.unrecorded(member).call({...callOf({kind: 'range', key: AUDIT_SYNC_KEY}), timeoutUs});
@@ -446,10 +456,10 @@ export class Auditor {
     return `${member} answers reads with "${result.message}"`;
   }
 
-  protected *send(id: string, what: string, call: Call, expected: Expected, route: Route): Fiber<CallResult> {
+  protected *send(id: string, what: string, call: Call, expected: Expected, route: NamedRoute): Fiber<CallResult> {
     const sentUs = this.nowUs;
     const result = yield* this.answers.to(
-      grpcCall(this.cluster.transcript, call, route.token),
+      {...grpcCall(this.cluster.transcript, call, route.token), name: route.name},
       this.attempt(call, route),
     );
     this.durationsUs.push(this.nowUs - sentUs);

@@ -13,7 +13,8 @@ import {newSession, Session} from '../../server-core/client/session.ts';
 import {Watcher} from '../../server-core/client/watcher.ts';
 import type {CampaignResponse, LeaderKey} from '../../server-core/etcdserverpb/concurrency-messages.ts';
 import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';
-import {type Auditor, METHODS, type Rpc} from './auditor.ts';
+import type {Auditor} from './auditor.ts';
+import {METHODS, type Rpc} from './calls.ts';
 import {type Expected, expectResult, forbidden, OK, wrongResult} from './expect.ts';
 
 export type Way = 'Lock/Lock' | 'Mutex.Lock' | 'Election/Campaign' | 'Election.Campaign';

@@ -6,9 +6,9 @@ import {finding} from '../../history/findings/finding.ts';
 import type {AlarmResponse} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import type {PutResponse, RangeResponse} from '../../server-core/etcdserverpb/types.ts';
 import {unfinishedAmong} from './at-once.ts';
-import {callTo} from './auditor.ts';
 import {type AuditorAfterRun, Untestable} from './auditor-after-run.ts';
 import {PERIOD_US_MAX} from './background-tasks.ts';
+import {callTo} from './calls.ts';
 import {shutDown} from './shutdown.ts';
 
 const KEY = 'etcdsim/damage';

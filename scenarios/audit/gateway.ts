@@ -22,7 +22,9 @@ import {messageJson} from '../../server-core/gateway/write-json.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {HTTP_CHANGES} from '../../server-core/release/ledger/http.ts';
 import type {GrpcCode} from '../../server-core/rpctypes/code.ts';
-import {type Auditor, ENDED, METHODS, type Route, type Rpc} from './auditor.ts';
+import {type Auditor, ENDED} from './auditor.ts';
+import {type ChangedCall, withoutNames} from './call-changes.ts';
+import {METHODS, type Route, type Rpc} from './calls.ts';
 import {type Expected, expectEqual, expectResult, forbidden, OK} from './expect.ts';
 import {type Arriving, NOT_FOUND, requestOf} from './http-response.ts';
 
@@ -78,6 +80,15 @@ const STATUSES: Partial<Record<GrpcCode, number>> = {
 /** With more headers. */
 type HttpRoute = Route & {readonly headers?: Readonly<Record<string, string>>};
 
+/** How one request is sent. */
+interface Way {
+  readonly member: string;
+  readonly token: string | undefined;
+  readonly tokenHeader: string | undefined;
+  readonly prefix: string;
+  readonly headers: Readonly<Record<string, string>>;
+}
+
 /** The next message of a stream, or the error that ended it. */
 export interface JsonStream<T> {
   next(): Fiber<T | string>;
@@ -92,14 +103,20 @@ export class Gateway {
   }
 
   /** As Auditor.call(). */
-  *call<T>(rpc: GatewayRpc, fields: object, expected: Expected, route: HttpRoute = {}): Fiber<T | undefined> {
-    const {cluster, number, random} = this.auditor;
-    const {member = random.pick(cluster.running()), token} = route;
+  *call<T>(rpc: GatewayRpc, given: object, expected: Expected, route: HttpRoute = {}): Fiber<T | undefined> {
+    const {auditor} = this;
+    const {cluster, number} = auditor;
     const method = METHODS[rpc];
+    const changed = auditor.changes.next(method, given);
+    const way = this.wayOf(changed, route);
+    const {member, token} = way;
+    const {fields} = changed;
+    if (changed.isOmitted || changed.route === 'grpc')
+      return yield* auditor.callAsChanged(rpc, changed, expected, {member, token});
     const what = `a request to the JSON gateway (${rpc} ${show(loggedFields(fields))})`;
     const caller = {recorder: cluster.recorder, client: number, user: token === undefined ? undefined : TOKEN_OWNER};
     const returned = recordCall(caller, {method, request: RPCS[method].request.make(fields)});
-    const {status, body} = yield* (yield* this.post(rpc, [fields], {...route, member})).whole();
+    const {status, body} = yield* (yield* this.post(rpc, changed, [], way)).whole();
     const [answer] = gatewayAnswersOf(method, status, body);
     if (answer === undefined) throw forbidden('gateway-json', `${what} got no JSON of its response (${show(body)})`);
     const isOk = answer.kind === 'ok';
@@ -132,8 +149,9 @@ export class Gateway {
   }
 
   /** All requests are in the body. */
-  *stream<T>(rpc: GatewayRpc, requests: readonly object[], route: HttpRoute = {}): Fiber<JsonStream<T>> {
-    const response = yield* this.post(rpc, requests, route);
+  *stream<T>(rpc: GatewayRpc, [first = {}, ...more]: readonly object[], route: HttpRoute = {}): Fiber<JsonStream<T>> {
+    const changed = this.auditor.changes.next(METHODS[rpc], first);
+    const response = yield* this.post(rpc, changed, more, this.wayOf(changed, route));
     return {
       *next() {
         const line = yield* response.line();
@@ -145,17 +163,36 @@ export class Gateway {
     };
   }
 
-  private post(rpc: GatewayRpc, requests: readonly object[], route: HttpRoute): Fiber<Arriving> {
+  /** The draws are the same whatever a plan changes. */
+  private wayOf(changed: ChangedCall, {member, token, headers = {}}: HttpRoute): Way {
     const {auditor} = this;
-    const {random, cluster} = auditor;
-    const {member = random.pick(cluster.running()), token} = route;
-    const {request: codec} = RPCS[METHODS[rpc]];
-    const {request: name} = must(routeTo(METHODS[rpc]), 'the gateway has the RPC');
-    const switches = switchesOf(HTTP_CHANGES, cluster.release);
-    const body = requests.map((fields) => messageJson(switches, name, codec.encode(codec.make(fields)))).join('\n');
-    const login = token === undefined ? {} : {[auditor.oneIn(4) ? 'grpc-metadata-token' : 'authorization']: token};
-    const target = `${auditor.oneIn(4) ? '/v3beta' : '/v3'}/${PATHS[rpc]}`;
-    return requestOf(auditor, member, {method: 'POST', rpc, target, body, headers: {...login, ...route.headers}});
+    const drawnMember = member ?? auditor.random.pick(auditor.cluster.running());
+    const header = token === undefined ? undefined : auditor.oneIn(4) ? 'grpc-metadata-token' : 'authorization';
+    const prefix = auditor.oneIn(4) ? '/v3beta' : '/v3';
+    return {
+      member: changed.member ?? drawnMember,
+      token,
+      tokenHeader: header && (changed.tokenHeader ?? header),
+      prefix: changed.route === '/v3' ? changed.route : prefix,
+      headers: withoutNames(headers, changed.without),
+    };
+  }
+
+  /** `more`: the requests that follow the first in the body. */
+  private post(rpc: GatewayRpc, changed: ChangedCall, more: readonly object[], way: Way): Fiber<Arriving> {
+    const {auditor} = this;
+    const {member, token = '', tokenHeader, prefix, headers} = way;
+    const method = METHODS[rpc];
+    const {request: codec} = RPCS[method];
+    const {request: type} = must(routeTo(method), 'the gateway has the RPC');
+    const switches = switchesOf(HTTP_CHANGES, auditor.cluster.release);
+    const lines = [changed.fields, ...more].map((fields) =>
+      messageJson(switches, type, codec.encode(codec.make(fields))),
+    );
+    const login = tokenHeader === undefined ? {} : {[tokenHeader]: token};
+    auditor.changes.note(changed, method, {member, gateway: {prefix, tokenHeader, headers: Object.keys(headers)}});
+    const request = {target: `${prefix}/${PATHS[rpc]}`, body: lines.join('\n'), headers: {...login, ...headers}};
+    return requestOf(auditor, member, {method: 'POST', rpc, name: changed.name, ...request});
   }
 }
 

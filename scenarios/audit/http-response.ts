@@ -8,10 +8,11 @@ import type {ClientStream} from '../../server-core/client/client-stream.ts';
 import type {HttpRequest} from '../../server-core/v2api/http.ts';
 import type {Auditor} from './auditor.ts';
 import {wrongResult} from './expect.ts';
-import {httpCall} from './sent-call.ts';
+import {httpCall, type SentCall} from './sent-call.ts';
 
-/** GET unless it says otherwise. `us`: how long the member may work on it. `rpc`: the one that the JSON gateway calls for it. */
-export type Asked = Partial<HttpRequest> & Pick<HttpRequest, 'target'> & {readonly us?: number; readonly rpc?: string};
+/** GET unless it says otherwise. `us`: how long the member may work on it. `rpc`, `name`: of a call to the JSON gateway. */
+export type Asked = Partial<HttpRequest> &
+  Pick<HttpRequest, 'target'> & {readonly us?: number} & Partial<Pick<SentCall, 'rpc' | 'name'>>;
 
 export const NOT_FOUND = 404;
 const ID = 'http-response';
@@ -53,12 +54,12 @@ export class Arriving {
 }
 
 /** Waits for the head of the response. `member` may have a port. Throws WrongResult. */
-export function* requestOf(auditor: Auditor, member: string, {us = 0, rpc, ...asked}: Asked): Fiber<Arriving> {
+export function* requestOf(auditor: Auditor, member: string, {us = 0, rpc, name, ...asked}: Asked): Fiber<Arriving> {
   const {env, cluster} = auditor;
   const request = {method: 'GET', headers: {}, body: '', ...asked};
   const what = `the response of ${member} to ${request.method} ${request.target}`;
   const endpoint = auditor.keep(yield* connectTo(env, member, after(env.clock, cluster.settings.delayUsMax)));
-  const call = httpCall(cluster.transcript, {member, request}, rpc);
+  const call = {...httpCall(cluster.transcript, {member, request}, rpc), name};
   const stream: ClientStream | undefined = endpoint.state === 'ready' ? endpoint.openHttp(request) : undefined;
   if (stream === undefined) throw wrongResult(ID, 'audit-response-lost', {what, error: 'no connection'}).of(call);
   auditor.answers.streamCalls.set(stream, call);

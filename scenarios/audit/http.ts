@@ -25,7 +25,8 @@ import {
   ERR_NO_LEADER,
   ERR_USER_EMPTY,
 } from '../../server-core/rpctypes/errors.ts';
-import {type Audit, type Auditor, ENDED, type Route} from './auditor.ts';
+import {type Audit, type Auditor, ENDED} from './auditor.ts';
+import type {Route} from './calls.ts';
 import {expectEqual, expectResult, OK} from './expect.ts';
 import {Gateway, type JsonStream} from './gateway.ts';
 import {type Asked, jsonOf, pageOf} from './http-response.ts';

@@ -18,8 +18,9 @@ import {
   ERR_KEY_NOT_FOUND,
   ERR_LEASE_NOT_FOUND,
 } from '../../server-core/rpctypes/errors.ts';
-import type {Audit, Auditor, Route} from './auditor.ts';
+import type {Audit, Auditor} from './auditor.ts';
 import {ENDED} from './auditor.ts';
+import type {Route} from './calls.ts';
 import {type Expected, expectBetween, expectEqual, forbidden, OK, wrongResult} from './expect.ts';
 import {Hashes} from './hashes.ts';
 import {auditOddRequests} from './odd-requests.ts';

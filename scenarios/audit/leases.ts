@@ -11,7 +11,8 @@ import type {
 } from '../../server-core/etcdserverpb/lease-messages.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import {ERR_LEASE_EXISTS, ERR_LEASE_NOT_FOUND, ERR_LEASE_TTL_TOO_LARGE} from '../../server-core/rpctypes/errors.ts';
-import type {Audit, Auditor, Route} from './auditor.ts';
+import type {Audit, Auditor} from './auditor.ts';
+import type {Route} from './calls.ts';
 import {expectBetween, expectEqual, forbidden, OK} from './expect.ts';
 import {askBusyLeader, askWithoutQuorum} from './lease-races.ts';
 import {auditLocks} from './lock-leases.ts';

@@ -24,7 +24,8 @@ import {
   ERR_USER_EMPTY,
 } from '../../server-core/rpctypes/errors.ts';
 import {CANCELED, DEADLINE_EXCEEDED} from '../../server-core/rpctypes/grpc-errors.ts';
-import type {Audit, Auditor, Route} from './auditor.ts';
+import type {Audit, Auditor} from './auditor.ts';
+import type {Route} from './calls.ts';
 import {RECONNECT_US} from './clients.ts';
 import {Contender, errorOf, sessionOf, type Way} from './contenders.ts';
 import {expectEqual, expectResult, OK} from './expect.ts';

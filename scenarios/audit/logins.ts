@@ -15,7 +15,8 @@ import {
   ERR_PASSWORD_TOO_LONG,
   ownText,
 } from '../../server-core/rpctypes/errors.ts';
-import type {Auditor, Route, Rpc} from './auditor.ts';
+import type {Auditor} from './auditor.ts';
+import type {Route, Rpc} from './calls.ts';
 import {type Expected, expectBetween, expectEqual, OK} from './expect.ts';
 import {partsOfToken, variantsOf} from './signed-tokens.ts';
 

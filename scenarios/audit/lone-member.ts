@@ -13,8 +13,9 @@ import type {StatusResponse} from '../../server-core/etcdserverpb/maintenance-me
 import {isServed} from '../../server-core/etcdserverpb/served.ts';
 import {rangeRequest} from '../../server-core/etcdserverpb/types.ts';
 import {membershipBehaviours} from '../../server-core/membership/behaviours.ts';
-import {type Auditor, callTo, RETRY_US} from './auditor.ts';
+import {type Auditor, RETRY_US} from './auditor.ts';
 import {AuditorAfterRun, Untestable} from './auditor-after-run.ts';
+import {callTo} from './calls.ts';
 import {expectEqual} from './expect.ts';
 import {shutDown} from './shutdown.ts';
 

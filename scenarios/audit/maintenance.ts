@@ -24,7 +24,8 @@ import {
   ERR_WRONG_DOWNGRADE_FORMAT,
 } from '../../server-core/rpctypes/errors.ts';
 import {Alarms} from './alarms.ts';
-import type {Audit, Auditor, Route, Rpc} from './auditor.ts';
+import type {Audit, Auditor} from './auditor.ts';
+import type {Route, Rpc} from './calls.ts';
 import {expectBetween, expectEqual, expectResult, OK} from './expect.ts';
 import {DENIED} from './logins.ts';
 import {withoutQuorum} from './lone-member.ts';

@@ -9,7 +9,8 @@ import type {
   LeaseTimeToLiveResponse,
 } from '../../server-core/etcdserverpb/lease-messages.ts';
 import {leaseGrantRequest} from '../../server-core/etcdserverpb/lease-messages.ts';
-import type {Auditor, Route} from './auditor.ts';
+import type {Auditor} from './auditor.ts';
+import type {Route} from './calls.ts';
 import {expectBetween, expectEqual, forbidden} from './expect.ts';
 
 /** etcd: defaultLeaseCheckpointInterval. */

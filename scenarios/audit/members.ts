@@ -20,7 +20,8 @@ import {
   ERR_TOO_MANY_LEARNERS,
   ERR_UNHEALTHY,
 } from '../../server-core/rpctypes/errors.ts';
-import type {Audit, Auditor, Rpc} from './auditor.ts';
+import type {Audit, Auditor} from './auditor.ts';
+import type {Rpc} from './calls.ts';
 import {type Expected, expectEqual, expectResult, forbidden, OK} from './expect.ts';
 
 type Listed = MembersResponse['members'][number];

@@ -71,6 +71,14 @@ export class Parts extends Random {
     return this.inside(`${ROOT}/opening`, make);
   }
 
+  /** The path of the next part or call of this kind, which stays the same if other parts are omitted. */
+  nameOfNext(kind: string): string {
+    const {path, counts} = this.scope;
+    const count = (counts.get(kind) ?? 0) + 1;
+    counts.set(kind, count);
+    return `${path}/${kind} ${count}`;
+  }
+
   override below(countMax: number): number {
     if (this.listed === undefined) return this.noted(this.source.below(countMax));
     const draw = this.listedDraw();
@@ -110,10 +118,7 @@ export class Parts extends Random {
 
   /** The path of the next part with this name; undefined: it is omitted. */
   private next(name: string): string | undefined {
-    const {path, counts} = this.scope;
-    const count = (counts.get(name) ?? 0) + 1;
-    counts.set(name, count);
-    const own = `${path}/${name} ${count}`;
+    const own = this.nameOfNext(name);
     return this.listed === undefined || own in this.listed ? own : undefined;
   }
 

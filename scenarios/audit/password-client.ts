@@ -10,7 +10,8 @@ import type {Client} from '../../server-core/client/client.ts';
 import {Watcher} from '../../server-core/client/watcher.ts';
 import {AUTH_CHANGES} from '../../server-core/release/ledger/auth.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
-import type {Auditor, Rpc} from './auditor.ts';
+import type {Auditor} from './auditor.ts';
+import type {Rpc} from './calls.ts';
 import {type Expected, expectResult, OK, wrongResult} from './expect.ts';
 import {DENIED, FAILED, type Logins} from './logins.ts';
 

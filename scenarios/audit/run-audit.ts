@@ -4,11 +4,14 @@ import type {Env} from '../../base/env/env.ts';
 import type {Fiber} from '../../base/env/fiber.ts';
 import {type AuditPart, FIRST_AUDITED} from '../../cluster/setup/steps/audit-settings.ts';
 import type {StepOf} from '../../cluster/setup/steps/steps.ts';
+import type {AuthenticateResponse} from '../../server-core/etcdserverpb/auth-messages.ts';
 import {withoutBugs} from '../../server-core/release/ledger/ledger.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import {fixableBugsIn} from '../known-bugs/catalogue.ts';
 import type {Audit, AuditedCluster} from './auditor.ts';
 import {Auditor} from './auditor.ts';
+import {AuditEnded} from './call-changes.ts';
+import {callTo} from './calls.ts';
 import {ClientAudit} from './clients.ts';
 import {WrongResult} from './expect.ts';
 import {HttpAudit} from './http.ts';
@@ -37,41 +40,62 @@ const AUDITS: Readonly<Record<AuditPart, new (auditor: Auditor) => Audit>> = {
 };
 
 /** Audits one part of the API while all other clients pause. Returns the first wrong result; undefined: there was none. */
-export function* runAudit(
-  env: Env,
-  {part, rounds, only}: StepOf<'audit'>,
-  cluster: AuditedCluster,
-): Fiber<WrongResult | undefined> {
+export function* runAudit(env: Env, step: StepOf<'audit'>, cluster: AuditedCluster): Fiber<WrongResult | undefined> {
+  const {part, only} = step;
   // Audits expect what the ledger says about a release, its bugs included. It lists the fixes of some known bugs as new behaviour.
   const {release, recorder} = cluster;
   const expected = recorder.hasExemptions ? release : withoutBugs(release, fixableBugsIn([release]));
   const random = env.random.stream(`audit of ${part} in ${cluster.release}`);
   const parts = new Parts(random, only, cluster.transcript?.newAudit());
-  const auditor = new Auditor(env, parts, {...cluster, release: expected});
+  const auditor = new Auditor(env, parts, {...cluster, release: expected}, step);
   const isOld = !isSince(cluster.release, FIRST_AUDITED);
   const audit = isOld ? new OldKeyAudit(auditor) : new AUDITS[part](auditor);
   try {
     yield* auditor.perform({kind: 'traffic', flow: 'pause'});
-    for (let round = 0; round < rounds; round++) {
-      // Old releases cannot move the leadership.
-      const canMissOne = !isOld && cluster.running().length >= 3;
-      yield* parts.optional('round', () =>
-        canMissOne && auditor.oneIn(3) ? withoutFollower(auditor, audit) : beforeRestart(auditor, audit),
-      );
+    try {
+      yield* makeRounds(auditor, audit, step, isOld);
+    } catch (error) {
+      if (!(error instanceof AuditEnded)) throw error;
+      yield* auditor.aside(disableAuth(auditor));
     }
-    yield* parts.needed('finish', () => finish(auditor, audit, part));
-    auditor.checkSpeed();
     yield* auditor.sync();
     yield* auditor.execute([{kind: 'traffic', flow: 'resume'}]);
     return undefined;
   } catch (error) {
     if (!(error instanceof WrongResult)) throw error;
     const wrong = auditor.answers.attributed(error);
-    if (cluster.transcript !== undefined) cluster.transcript.failedInAudit = wrong.origin?.call?.transcribed();
+    const {transcript} = cluster;
+    if (transcript !== undefined) {
+      transcript.failedInAudit = wrong.origin?.call?.transcribed();
+      transcript.failedAuditCall = wrong.origin?.call?.name;
+    }
     return yield* auditor.aside(withTriedHeaders(auditor, wrong));
   } finally {
     auditor.end();
   }
+}
+
+function* makeRounds(auditor: Auditor, audit: Audit, {part, rounds}: StepOf<'audit'>, isOld: boolean): Fiber<void> {
+  const {parts, cluster} = auditor;
+  for (let round = 0; round < rounds; round++) {
+    // Old releases cannot move the leadership.
+    const canMissOne = !isOld && cluster.running().length >= 3;
+    yield* parts.optional('round', () =>
+      canMissOne && auditor.oneIn(3) ? withoutFollower(auditor, audit) : beforeRestart(auditor, audit),
+    );
+  }
+  yield* parts.needed('finish', () => finish(auditor, audit, part));
+  auditor.checkSpeed();
+}
+
+/** An audit that ends early has not cleaned up, and the clients that follow it have no user. */
+function* disableAuth(auditor: Auditor): Fiber<void> {
+  const {root} = auditor.cluster.recorder;
+  if (root === undefined) return;
+  const login = yield* auditor.attempt(callTo('Auth/Authenticate', root), {});
+  if (login.kind === 'error') return;
+  yield* auditor.sync();
+  yield* auditor.attempt(callTo('Auth/AuthDisable'), {token: (login.response as AuthenticateResponse).token});
 }
 
 function* finish(auditor: Auditor, audit: Audit, part: AuditPart): Fiber<void> {

@@ -8,6 +8,8 @@ import type {HttpRequest} from '../../server-core/v2api/http.ts';
 export interface SentCall {
   /** Undefined: a page of HTTP. */
   readonly rpc: string | undefined;
+  /** By which a plan can change it. */
+  readonly name?: string | undefined;
   readonly http?: {readonly member: string; readonly request: HttpRequest};
   /** Undefined: the run has no transcript, or the call was never sent. */
   readonly transcribed: () => TranscribedExchange | undefined;

@@ -7,8 +7,9 @@ import type {LockResponse} from '../../server-core/etcdserverpb/concurrency-mess
 import type {RangeResponse} from '../../server-core/etcdserverpb/types.ts';
 import {type WatchResponse, watchCreateRequest} from '../../server-core/etcdserverpb/watch-messages.ts';
 import {unfinishedAmong} from './at-once.ts';
-import type {Auditor, Rpc} from './auditor.ts';
+import type {Auditor} from './auditor.ts';
 import {AuditorAfterRun, Untestable} from './auditor-after-run.ts';
+import type {Rpc} from './calls.ts';
 import type {Opened} from './streamed-call.ts';
 
 /** Until the second caller of a lock has its key, and again until it waits. */

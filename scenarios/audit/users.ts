@@ -30,7 +30,8 @@ import {
   ERR_USER_EMPTY,
   ownText,
 } from '../../server-core/rpctypes/errors.ts';
-import type {Audit, Auditor, Rpc} from './auditor.ts';
+import type {Audit, Auditor} from './auditor.ts';
+import type {Rpc} from './calls.ts';
 import {expectBetween, expectEqual, expectResult, OK, wrongResult} from './expect.ts';
 import {DENIED, Logins, OUTDATED} from './logins.ts';
 import {auditPasswordClient} from './password-client.ts';

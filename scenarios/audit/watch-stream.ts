@@ -9,7 +9,8 @@ import {watchCreateRequest, watchRequest} from '../../server-core/etcdserverpb/w
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {WATCH_CHANGES} from '../../server-core/release/ledger/watch.ts';
 import {ERR_COMPACTED} from '../../server-core/rpctypes/errors.ts';
-import type {Auditor, Route} from './auditor.ts';
+import type {Auditor} from './auditor.ts';
+import type {Route} from './calls.ts';
 import {expectBetween, expectEqual, forbidden, wrongResult} from './expect.ts';
 
 /** A response is split at --max-request-bytes and this size. etcd: grpcOverheadBytes. */

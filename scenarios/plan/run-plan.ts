@@ -65,6 +65,11 @@ export interface RunOptions extends RunOrigin {
   readonly untilEvent?: number | undefined;
   /** The same for a virtual time. */
   readonly untilUs?: number | undefined;
+  /**
+   * For a run that only looks for one failure. `history`: its processes are not examined. `faults`: it also ends when
+   * its faults and steps do, and its history is then not checked.
+   */
+  readonly lastPhase?: 'faults' | 'history' | undefined;
   /** Records each step of the members, for a picture. */
   readonly steps?: StepRecording;
   readonly transcript?: Transcript;
@@ -103,7 +108,8 @@ function runOn(port: SimulatedCluster, plan: Plan, options: RunOptions): RunOutc
   const {run, proxyFindings} = begin(port, plan, options);
   const {continues = false} = plan;
   const {untilEvent = Number.POSITIVE_INFINITY, untilUs = Number.POSITIVE_INFINITY} = options;
-  const isWanted = (): boolean => port.sim.kernel.eventCount < untilEvent && port.nowUs() < untilUs;
+  const isInVain = (): boolean => options.lastPhase === 'faults' && run.mode !== 'draw';
+  const isWanted = (): boolean => port.sim.kernel.eventCount < untilEvent && port.nowUs() < untilUs && !isInVain();
   let lostBefore: readonly Finding[] | undefined;
   playSimulated(run.phases(), port, () => {
     if (lostBefore === undefined && run.hasFinding()) {
@@ -133,7 +139,7 @@ function runOn(port: SimulatedCluster, plan: Plan, options: RunOptions): RunOutc
     },
   );
   // The examination removes the data that `inspect` wants to see.
-  const mayExamine = options.inspect === undefined && isWanted();
+  const mayExamine = options.inspect === undefined && options.lastPhase === undefined && isWanted();
   const goesOn = (): boolean => run.members.findings.length === 0 && run.processes?.busy.hasFinding() !== true;
   const record = mayExamine ? examined(judged, run, (phases) => playSimulated(phases, port, goesOn)) : judged;
   if (options.inspect === undefined) for (const {disk} of world.machines) disk.discard();

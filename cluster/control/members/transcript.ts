@@ -8,7 +8,7 @@ import type {ClientPayload, HttpPart} from '../../../server-core/api/payloads.ts
 import type {Method} from '../../../server-core/etcdserverpb/rpc.ts';
 import type {DataDirectory, StartSpec} from '../../port.ts';
 import type {PayloadTap} from '../../protocol/wire/wire-network.ts';
-import type {AuditParts} from '../../setup/steps/audit-settings.ts';
+import type {AuditCall, AuditParts} from '../../setup/steps/audit-settings.ts';
 
 export interface TimedMessage {
   readonly atUs: number;
@@ -79,6 +79,9 @@ export class Transcript {
   readonly audits: AuditParts[] = [];
   /** The call whose result an audit has found wrong, if the audit knows it. */
   failedInAudit: TranscribedExchange | undefined;
+  /** The calls of audits that a plan can change, and the name of the one whose result was wrong. */
+  readonly auditCalls: AuditCall[] = [];
+  failedAuditCall: string | undefined;
   private readonly purposes = new Map<string, Purpose>(HOSTS_ASIDE.map((host) => [host, 'aside']));
 
   started(start: TranscribedStart, directory: DataDirectory): void {

@@ -157,7 +157,10 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
 
   private transcribe(transcript: Transcript): void {
     const taps = new Map<string, PayloadTap>();
-    this.network.tap = (verb, {localAddress: client, peer: {localAddress: server}}, frame) => {
+    const ofPicture = this.network.tap;
+    this.network.tap = (verb, socket, frame) => {
+      ofPicture?.(verb, socket, frame);
+      const [client, server] = [socket.localAddress, socket.peer.localAddress];
       if (!server.endsWith(`:${CLIENT_PORT}`)) return;
       const tap = taps.getOrInsertComputed(client, () => transcript.tap(hostOf(client), hostOf(server), this.nowUs));
       tap[verb === 'send' ? 'sent' : 'received'](clientPayloadOf(frame));

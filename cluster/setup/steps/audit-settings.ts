@@ -16,6 +16,35 @@ export type AuditParts = Record<string, AuditDraw[]>;
 /** Parts without a number are made whether they are listed or not. */
 export const isOptionalPart = (path: string): boolean => / \d+$/.test(path);
 
+export const CALL_ROUTES = ['grpc', '/v3'] as const;
+
+/** How a shrunk plan changes one call of an audit. */
+export interface CallChange {
+  readonly isOmitted?: true | undefined;
+  /** Fields and headers. */
+  readonly without?: string[] | undefined;
+  readonly member?: string | undefined;
+  /** Both are for a call to the JSON gateway. */
+  readonly tokenHeader?: string | undefined;
+  readonly route?: (typeof CALL_ROUTES)[number] | undefined;
+}
+
+/** A call that a plan can change, as it was sent. */
+export interface AuditCall {
+  /** As in `audit/finish/users 1/Put 2`. */
+  readonly name: string;
+  readonly isStream: boolean;
+  /** Those that are set. */
+  readonly fields: readonly string[];
+  readonly member: string;
+  /** Absent: it went over gRPC. `headers`: besides that of its token. */
+  readonly gateway?: {
+    readonly prefix: string;
+    readonly tokenHeader: string | undefined;
+    readonly headers: readonly string[];
+  };
+}
+
 /** An audit reads it from each member to wait until that one has caught up. */
 export const AUDIT_SYNC_KEY = 'audit';
 

@@ -5,13 +5,26 @@
 import {z} from 'zod';
 import {memberReleaseProblem, normalizeRelease} from '../../../server-core/release/released.ts';
 import {TIME_US_MAX} from '../limits.ts';
-import {AUDIT_PARTS} from './audit-settings.ts';
+import {AUDIT_PARTS, CALL_ROUTES} from './audit-settings.ts';
 
 /** A cluster has members m1 to m99, including those that join later. */
 const MEMBER_COUNT_MAX = 99;
 
 const draw = z.int().min(0);
 const auditPartsSchema = z.record(z.string(), z.array(z.union([draw, z.tuple([draw, z.string()])])));
+const callChangeSchema = z.strictObject({
+  isOmitted: z.literal(true).optional(),
+  without: z.array(z.string()).optional(),
+  member: z
+    .string()
+    .regex(/^m[1-9]\d?$/)
+    .optional(),
+  tokenHeader: z
+    .string()
+    .regex(/^[a-z-]+$/)
+    .optional(),
+  route: z.enum(CALL_ROUTES).optional(),
+});
 
 /** A supported release. A `v` in front, as in etcd's tags, is removed. */
 export const releaseSchema = z
@@ -173,8 +186,14 @@ export const stepSchema = z.discriminatedUnion('kind', [
   ),
   step(
     'audit',
-    {part: z.enum(AUDIT_PARTS), rounds: z.int().min(1).max(100), only: auditPartsSchema.optional()},
-    'tests a part of the API while other clients pause: each request has one right result. Members restart after each round. only: written by the shrinker; the parts of the audit that remain, with what each has drawn',
+    {
+      part: z.enum(AUDIT_PARTS),
+      rounds: z.int().min(1).max(100),
+      only: auditPartsSchema.optional(),
+      calls: z.record(z.string(), callChangeSchema).optional(),
+      lastCall: z.string().optional(),
+    },
+    'tests a part of the API while other clients pause: each request has one right result. Members restart after each round. The shrinker writes the rest. only: the parts of the audit that remain, with what each has drawn; calls: those that are omitted or changed; lastCall: the audit ends after it',
   ),
   step('wait', {us: z.int().min(1).max(TIME_US_MAX)}, 'waits for a time'),
 ]);

@@ -34,7 +34,9 @@ export function storyHeader(
       h(
         'p',
         {class: 'lead'},
-        [`In ${whereText({...lead, component})}`, requestText(lead), lead.conditions].filter(Boolean).join('. '),
+        [`In ${whereText({...lead, component})}`, requestText(lead), lead.variations, lead.conditions]
+          .filter(Boolean)
+          .join('. '),
       ),
     h(
       'div',
