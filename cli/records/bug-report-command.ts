@@ -7,9 +7,11 @@ import {isFolder, readText, requireFolder, writeText} from '../../base/host/file
 import {InputError} from '../../base/input-error.ts';
 import {RECORD_FILE, SMALL_FILE} from '../../base/run-files.ts';
 import {bugReportOf} from '../../explain/bug-report/bug-report.ts';
+import {MAIN_FILE} from '../../explain/bug-report/go-package.ts';
 import {securityText} from '../../explain/bug-report/markdown.ts';
-import {CONFIRM_SECONDS, confirmationOf, filesOf, REPORT_FILE} from '../../explain/bug-report/report-files.ts';
-import {SCRIPT_FILE} from '../../explain/bug-report/shell-script.ts';
+import {CONFIRM_SECONDS, filesOf, REPORT_FILE, tried} from '../../explain/bug-report/report-files.ts';
+import {SCRIPT_FILE} from '../../explain/bug-report/script-file.ts';
+import {PATCH_FILE} from '../../explain/bug-report/stall-patch.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
 import {CAUSES_FOLDER, explainRecord, obstacleToExplain} from '../../explain/save-explanation.ts';
 import {engineOf} from '../../history/engine.ts';
@@ -51,21 +53,32 @@ export async function bugReportCommand(
     console.log(json ? JSON.stringify({verdict: 'unknown', message: text}) : text);
     return exitCodeOf('unknown');
   }
-  const report = bugReportOf(small, finding, SMALL_FILE);
-  const {title, script, test, obstacle} = report;
-  const confirmation = await confirmationOf(report, baseline, {seconds: CONFIRM_SECONDS});
+  const {report, confirmation} = await tried(bugReportOf(small, finding, SMALL_FILE), baseline, {
+    seconds: CONFIRM_SECONDS,
+  });
+  const {title, script, test, patch, obstacle} = report;
   const known = await knownBugsIn(small, smallPath);
-  for (const [name, text] of Object.entries(filesOf(report, confirmation, known))) writeText(join(folder, name), text);
+  for (const [name, text] of Object.entries(filesOf({report, confirmation}, known)))
+    writeText(join(folder, name), text);
   const files = {
     report: join(folder, REPORT_FILE),
     script: script && join(folder, SCRIPT_FILE),
     test: test && join(folder, test.file),
+    application: test?.main && join(folder, MAIN_FILE),
+    patch: patch && join(folder, PATCH_FILE),
     record: smallPath,
   };
-  const tried = {isConfirmed: isConfirmed(confirmation), ...confirmation};
-  if (json) console.log(JSON.stringify({title, ...files, testCommand: test?.command, obstacle, confirmation: tried}));
+  const result = {isConfirmed: isConfirmed(confirmation), ...confirmation};
+  if (json) console.log(JSON.stringify({title, ...files, testCommand: test?.command, obstacle, confirmation: result}));
   else {
-    const labels = {report: files.report, script: files.script, 'Go test': files.test, record: files.record};
+    const labels = {
+      report: files.report,
+      script: files.script,
+      'Go test': files.test,
+      'its app': files.application,
+      patch: files.patch,
+      record: files.record,
+    };
     const rows = Object.entries(labels).flatMap(([label, file]) => (file ? [`  ${label.padEnd(7)}  ${file}`] : []));
     const notes = [obstacle ?? `${confirmationText(confirmation)}.`, ...known, securityText(finding)];
     console.log([`${title}.`, ...rows, ...notes].join('\n'));

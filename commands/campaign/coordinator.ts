@@ -287,10 +287,10 @@ export class Coordinator {
       due.causes = now + CAUSES_EVERY_SECONDS;
       if (this.tellCauses()) due.report = 0;
     }
-    this.beginReproductions();
     if (now >= due.save) {
       due.save = now + SAVE_EVERY_SECONDS;
       this.save();
+      this.beginReproductions();
     }
     if (now >= due.report) {
       due.report = now + REPORT_EVERY_SECONDS;
@@ -307,9 +307,11 @@ export class Coordinator {
     const {out, results, stopper, local, threadCount, warn} = this.options;
     const {spec} = this.file;
     const seconds = stopper.secondsLeft;
-    if (this.reproducing || spec.past === undefined || seconds >= secondsForReproductions(this.limitSeconds)) return;
-    const causes = () => results.reportSoFar(this.file).causes;
-    if (dueCauses(causes()).length > 0) stopper.stopRuns('--time');
+    const isTime = (dueCount: number): boolean => seconds < secondsForReproductions(this.limitSeconds, dueCount);
+    if (this.reproducing || spec.past === undefined || !isTime(Number.POSITIVE_INFINITY)) return;
+    const causes = () => withReproductions(results.reportSoFar(this.file), out).causes;
+    if (!isTime(dueCauses(causes()).length)) return;
+    stopper.stopRuns('--time');
     const builds = (local.earlier ?? []).map(({build}) => build);
     const options = {out, seconds, signal: stopper.over, threadCount, builds, secret: secretOf(spec), warn};
     this.reproducing = this.folder?.store.encrypted.then(() => reproduceCauses(causes, options));

@@ -24,7 +24,8 @@ function reportOf(parts: object, plant?: string, engine = MODEL): BugReport {
   throw new Error('no seed fails');
 }
 
-const markdownOf = (report: BugReport): string => filesOf(report, {untried: 'this is a test'})[REPORT_FILE];
+const markdownOf = (report: BugReport): string =>
+  filesOf({report, confirmation: {untried: 'this is a test'}})[REPORT_FILE];
 
 const bodyOf = ({test: go}: BugReport): string[] =>
   (/^func Test.*\n([\s\S]*?)\n}/m.exec(go?.text ?? '')?.[1] ?? '').split('\n').map((line) => line.trim());
@@ -42,7 +43,7 @@ test('a known bug: the test asserts the event that the fixed release delivers', 
   const cluster = {memberCount: 1, release: '3.5.15'};
   const report = reportOf({cluster, exemptions: false, requests: [group(3_000_000, calls)]});
   expect(bodyOf(report).at(-1)).toBe(
-    'require.Equal(t, []string{"watch 0: created", "watch 0: DELETE a= at revision 3"}, stream1.events())',
+    'require.Equal(t, []string{"watch 0: created", "watch 0: DELETE a= at revision 3"}, stream1.events(2, false))',
   );
   expect(markdownOf(report)).toContain(
     [

@@ -1,8 +1,10 @@
 // explain/bug-report/bug-report.ts: a failure for etcd's maintainers: a script for bash and a Go test, which are two renderings of
 // one list of steps, and the parts of an issue. If no steps can show the failure, the issue says why and gives the replay.
 
-import {Transcript} from '../../cluster/control/members/transcript.ts';
-import {StepRecording} from '../../cluster/evidence/step-recording.ts';
+import {fingerprintOf} from '../../base/host/fingerprint.ts';
+import type {Transcript} from '../../cluster/control/members/transcript.ts';
+import {namedFileWith} from '../../cluster/engines/binary/build-file.ts';
+import {checkoutOf} from '../../cluster/engines/binary/driver/etcd-checkout.ts';
 import {EXPERIMENTS} from '../../cluster/probes/experiments/experiment-schema.ts';
 import {heldStacksOf} from '../../cluster/probes/experiments/line-traps.ts';
 import {type VirtualEngine, virtualEngineOf} from '../../history/engine.ts';
@@ -15,22 +17,28 @@ import {replayLine} from '../../reports/reproduce.ts';
 import type {Story} from '../../reports/story/story.ts';
 import {parseRecordedPlan} from '../../scenarios/plan/plan.ts';
 import {withRate} from '../binary-story.ts';
+import {observeUntil, type StoryObservers, storyObservers} from '../first-story.ts';
 import {playRecord} from '../repeat/repeat-record.ts';
-import type {Action, Start} from '../script/script.ts';
+import {type Action, clientIn, type Start} from '../script/script.ts';
 import {withShownFrames} from '../story/go-stack.ts';
 import type {Seen} from '../story/seen.ts';
 import {storyOf} from '../story/tell.ts';
 import {throughLines} from '../story/through.ts';
 import {actionsOf, dependsOnTiming, type FailingScript, failingScript} from './failing-script.ts';
 import {goName} from './go-literal.ts';
+import {MAIN_FILE, mainWithClient, PLAIN_MAIN} from './go-package.ts';
+import {goScript} from './go-script.ts';
 import {goTest} from './go-test.ts';
 import {leftDataScript} from './left-data.ts';
 import {type ReportParts, titleOf} from './markdown.ts';
 import {memberFlags, programsOf, tlsLines} from './member-flags.ts';
 import {obstacleIn, otherFaultsIn, whyNoScriptFails} from './obstacles.ts';
 import {raceScript} from './race-script.ts';
-import {scriptFile, shellScript} from './shell-script.ts';
-import {stallLines} from './stalls.ts';
+import {scriptFile, withPatch} from './script-file.ts';
+import {shellScript} from './shell-script.ts';
+import {type StallPatch, stallPatch} from './stall-patch.ts';
+import {type Stall, stallLines, stallsAt} from './stalls.ts';
+import {tlsScript} from './tls-script.ts';
 
 /** Faults that only change when things happen, so that chance can stand in for them. */
 const FAULTS_OF_TIMING = ['stalls', 'function', 'failpoint', 'slow-disk', 'stall-disk', 'bad-link', 'hold-message'];
@@ -44,70 +52,97 @@ export interface BugReport {
   readonly script?: {
     readonly text: string;
     readonly isHeavy: boolean;
+    /** It compiles in a checkout of etcd. `own`: what it tests is that source, and not only the program. */
+    readonly source?: 'any' | 'own';
     readonly builds: Readonly<Record<string, Build>>;
   };
   /** Absent: `obstacle` says why. */
-  readonly test?: {readonly file: string; readonly text: string; readonly command: string};
+  readonly test?: {
+    readonly file: string;
+    readonly text: string;
+    readonly command: string;
+    /** The content of MAIN_FILE, if the test needs one of its own. */
+    readonly main?: string;
+  };
   readonly obstacle?: string;
+  /** For a race: the report to use if this script does not show it. Its script builds etcd with a sleep. */
+  readonly withStall?: BugReport;
+  readonly patch?: string;
 }
 
 /** `record`: a run that this version repeats. `recordName`: its file, as the reader gets it. Throws InputError. */
 export function bugReportOf(record: RunRecord, finding: Finding, recordName: string): BugReport {
-  const [steps, transcript] = [new StepRecording(), new Transcript()];
+  const engine = virtualEngineOf(record);
   // The steps of a long run do not fit into memory.
   const isWhole = record.excerpt === undefined;
-  if (isWhole) playRecord(record, recordName, {transcript});
-  // On the model, both listen to the clients' connections in the same place.
-  if (isWhole) playRecord(record, recordName, {steps});
+  const {steps, transcript} = isWhole ? observed(record, finding, recordName) : storyObservers();
   const story = isWhole ? storyIn({record, steps, finding}, transcript) : undefined;
-  const engine = virtualEngineOf(record);
   const title = titleOf(finding);
+  const stalls = stallsAt(record, finding);
   const parts = {
     finding,
     story,
-    stalls: stallLines(record, finding),
+    stalls: stallLines(stalls),
     versions: versionsOf(record, engine),
     configuration: configurationOf(record, transcript.starts, engine),
     recordName,
     replay: replayLine({program: 'etcdsim', record: recordName}),
   };
   const {experiments} = record.scenario === EXPERIMENTS ? parseRecordedPlan(record.plan, recordName) : {};
-  const known = obstacleIn(record, transcript, finding);
-  const script = known === undefined && experiments === undefined ? stepsOf(record, transcript, finding) : undefined;
   if (experiments !== undefined) {
     const [stack = []] = heldStacksOf(record);
     const obstacle = 'There is no script and no Go test, because the report lists the steps of an experiment.';
     return {title, obstacle, parts: {...parts, reproduction: {experiments, stack}}};
   }
+  const known = finding.check === 'tls' ? undefined : obstacleIn(record, transcript, finding);
+  const script = known === undefined ? stepsOf(record, transcript, finding) : undefined;
   if (script === undefined) {
     const obstacle = `There is no script and no Go test, because ${known ?? whyNoScriptFails(record, finding)}.`;
     return {title, obstacle, parts: {...parts, reproduction: {obstacle}}};
   }
   const comment = [`this failure: ${guaranteeOf(finding).title}.`, '', ...parts.versions];
   const test = testOf(script, {record, finding, comment});
-  const shell = shellScript(script, engine);
-  const obstacle =
-    shell === undefined
-      ? 'There is no script for bash, because `etcdctl` and `curl` cannot show this difference.'
-      : undefined;
-  const reproduction = {script, shell, obstacle, testFile: test.file, testCommand: test.command};
+  const plain =
+    shellScript(script, engine) ?? goScript(script, {[test.file]: test.text, [MAIN_FILE]: test.main ?? PLAIN_MAIN});
   const starts = script.actions.flatMap((action) => (action.do === 'start' ? action.starts : []));
-  return {
-    title,
-    test,
-    parts: {...parts, configuration: configurationOf(record, starts, engine, script), reproduction},
-    ...(shell && {
-      script: {
-        text: scriptFile(shell, comment),
-        isHeavy: script.actions.some((action) => action.do === 'load'),
-        builds: buildsOf(script.actions, engine),
-      },
-    }),
-    ...(obstacle !== undefined && {obstacle}),
+  const builds = buildsOf(script.actions, engine);
+  const isHeavy = script.actions.some((action) => action.do === 'load');
+  const reportWith = (patch?: StallPatch): BugReport => {
+    const shell = patch === undefined ? plain : withPatch(plain, patch);
+    const source = patch === undefined && test.main === undefined ? 'any' : 'own';
+    const reproduction = {script, shell, patch, testFile: test.file, testCommand: test.command};
+    return {
+      title,
+      test,
+      parts: {...parts, configuration: configurationOf(record, starts, engine, script), reproduction},
+      script: {text: scriptFile(shell, comment), isHeavy, ...(shell.compilation.length > 0 && {source}), builds},
+      ...(patch && {patch: patch.text}),
+    };
   };
+  const patch = isHeavy ? patchFor(stalls, builds['etcd']) : undefined;
+  return {...reportWith(), ...(patch && {withStall: reportWith(patch)})};
+}
+
+function observed(record: RunRecord, finding: Finding, place: string): StoryObservers {
+  if (virtualEngineOf(record).program === 'binary') return observeUntil(record, finding, place);
+  const {steps, transcript} = storyObservers();
+  // On the model, both listen to the clients' connections in the same place.
+  playRecord(record, place, {transcript});
+  playRecord(record, place, {steps});
+  return {steps, transcript};
+}
+
+function patchFor(stalls: readonly Stall[], build: Build | undefined): StallPatch | undefined {
+  const file = build && namedFileWith(build.sha256, build.file);
+  const checkout = file === undefined ? undefined : checkoutOf(file);
+  return checkout === undefined ? undefined : stallPatch(stalls, checkout);
 }
 
 function stepsOf(record: RunRecord, transcript: Transcript, finding: Finding): FailingScript | undefined {
+  if (finding.check === 'tls') {
+    const {tls} = parseRecordedPlan(record.plan, 'the record');
+    return tls && tlsScript(tls, transcript, finding);
+  }
   const inSequence = failingScript(record, transcript, finding);
   if (inSequence !== undefined || virtualEngineOf(record).program === 'model') return inSequence;
   const onLeftData = leftDataScript(record, transcript, finding);
@@ -131,15 +166,19 @@ function testOf(
   script: FailingScript,
   {record, finding, comment: [what, ...more]}: Subject,
 ): NonNullable<BugReport['test']> {
-  const suffix = record.digest.slice(0, 8).toUpperCase();
+  const suffix = fingerprintOf([record.digest, finding.rule]).slice(0, 8).toUpperCase();
   const words = finding.rule.replaceAll(/\W/g, '_');
   const name = `Test${goName(words)}${suffix}`;
   const comment = [`${name} was written by etcdsim for ${what}`, ...more];
   const count = dependsOnTiming(script) ? ` -count ${TEST_COUNT} -failfast` : '';
+  const engine = virtualEngineOf(record);
+  const client = clientIn(script.actions);
+  const features = buildsOf(script.actions, engine)['etcd']?.driver?.features ?? [];
   return {
     file: `${words}_${suffix.toLowerCase()}_test.go`,
-    text: goTest(script, {name, suffix, comment, engine: virtualEngineOf(record)}),
+    text: goTest(script, {name, suffix, comment, engine}),
     command: `go test -run ${name}${count} .`,
+    ...(client && {main: mainWithClient(client.through, features)}),
   };
 }
 
@@ -193,7 +232,7 @@ function configurationOf(
     `cluster: ${counted(memberCount, 'member')}`,
     ...[...new Set(flags)].map((line) => `flags: ${line}`),
     ...((script?.actions.some((action) => action.do === 'start-proxy') ?? true) ? throughLines(record) : []),
-    ...(script === undefined ? tlsLinesOf(record) : []),
+    ...(script === undefined || script.actions[0]?.do === 'secure' ? tlsLinesOf(record) : []),
   ];
 }
 

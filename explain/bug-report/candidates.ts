@@ -1,12 +1,33 @@
 // explain/bug-report/candidates.ts: the forms of a run's script that may show its failure, the simplest first.
 
 import {canChange} from '../../base/rpcs.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import {type Action, type ActionOf, PROXY, rpcOf} from '../script/script.ts';
+import {onlyCrowds, withBursts} from './bursts.ts';
+import {PROMISES} from './go-client-helpers.ts';
+import {isRepeatedWrite, withLostResponse} from './lost-response.ts';
+import {comparable, onlyOwnCalls} from './through-proxy.ts';
 
-export function candidatesOf(actions: readonly Action[]): (readonly Action[])[] {
+export function candidatesOf(ofRun: readonly Action[], finding: Finding): (readonly Action[])[] {
+  const {check, rule} = finding;
+  const plain = comparable(ofRun, finding);
+  const actions = check === 'hangs' || rule in PROMISES ? withBursts(plain) : plain;
   const patient = withAwaitedCompactions(actions);
   const calm = patient.filter((action) => action.do !== 'cut' && action.do !== 'signal');
-  const all = [onOneMember(calm), calm, patient, actions];
+  const simplest = onOneMember(calm);
+  const steady = simplest.filter((action, at) => at === 0 || !['stop', 'start'].includes(action.do));
+  const connected = steady.filter((action) => action.do !== 'isolate');
+  const all = isRepeatedWrite(finding)
+    ? withLostResponse(connected, finding)
+    : [
+        check === 'hangs' ? onlyCrowds(connected) : onlyOwnCalls(connected),
+        onlyOwnCalls(steady),
+        steady,
+        simplest,
+        calm,
+        patient,
+        actions,
+      ];
   return [...new Map(all.map((one) => [JSON.stringify(one), one])).values()];
 }
 
@@ -38,6 +59,7 @@ function onOneMember(actions: readonly Action[]): readonly Action[] {
         case 'identify':
           return action.member === only ? [action] : [];
         default:
+          if ('meant' in action && action.member === PROXY) return [{...action, meant: only}];
           return ['member' in action && action.member !== PROXY ? {...action, member: only} : action];
       }
     });

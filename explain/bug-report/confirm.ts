@@ -6,6 +6,7 @@ import {closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, symli
 import {tmpdir} from 'node:os';
 import {delimiter, dirname, join, resolve} from 'node:path';
 import type {Confirmation, Tries} from '../../reports/confirmation.ts';
+import {BUILD_VARIABLE, SOURCE_VARIABLE} from './checkout-lines.ts';
 
 const TIMES = 10;
 const TIMES_ON_BASELINE = 2;
@@ -15,11 +16,16 @@ const TIMES_IN_VAIN = 3;
 const RUNS_AT_ONCE = 3;
 /** Of the time limit. */
 const SHARE_OF_BASELINE = 1 / 3;
+/** They say where Go has its caches, and from where it gets modules. */
+const VARIABLES_OF_GO =
+  /^(?:HOME|XDG_(?:CACHE|CONFIG)_HOME|GO(?:ENV|ROOT|PATH|CACHE|MODCACHE|PROXY|SUMDB|NOSUMDB|PRIVATE|TOOLCHAIN))$/;
 
 /** An etcd, next to which its etcdctl may be. */
 export interface Server {
   readonly name: string;
   readonly file: string;
+  /** The source with which the script compiles for it. */
+  readonly checkout?: string | undefined;
 }
 
 export interface Trial {
@@ -27,6 +33,8 @@ export interface Trial {
   readonly script: string;
   /** It keeps the processors busy, so its runs follow each other. */
   readonly isHeavy?: boolean;
+  /** Its first run is alone, and the others use what that has compiled. */
+  readonly compiles?: boolean;
   readonly failing: Server;
   /** A build without the bug. */
   readonly baseline?: Server | undefined;
@@ -54,20 +62,27 @@ async function tries(trial: Trial, server: Server, times: number, end: AbortSign
   let [shownCount, passedCount] = [0, 0];
   let problem: string | undefined;
   let count = 0;
-  const repeat = async (): Promise<void> => {
-    while (count < (shownCount > 0 ? times : Math.min(times, TIMES_IN_VAIN)) && !end.aborted) {
-      count++;
-      const {status, lastLine} = await runOnce(trial, server, end);
-      if (status === 1) shownCount++;
-      else if (status === 0) passedCount++;
-      else if (!end.aborted) problem = lastLine;
-    }
+  const built = mkdtempSync(join(tmpdir(), 'etcdsim-compiled-'));
+  const run = async (): Promise<void> => {
+    count++;
+    const {status, lastLine} = await runOnce(trial, server, built, end);
+    if (status === 1) shownCount++;
+    else if (status === 0) passedCount++;
+    else if (!end.aborted) problem = lastLine;
   };
-  await Promise.all(Array.from({length: trial.isHeavy === true ? 1 : RUNS_AT_ONCE}, repeat));
+  const repeat = async (): Promise<void> => {
+    while (count < (shownCount > 0 ? times : Math.min(times, TIMES_IN_VAIN)) && !end.aborted) await run();
+  };
+  try {
+    if (trial.compiles === true && !end.aborted) await run();
+    await Promise.all(Array.from({length: trial.isHeavy === true ? 1 : RUNS_AT_ONCE}, repeat));
+  } finally {
+    rmSync(built, {recursive: true, force: true, maxRetries: 5});
+  }
   return {build: server.name, shownCount, passedCount, ...(problem !== undefined && {problem})};
 }
 
-async function runOnce({script, others}: Trial, {file}: Server, end: AbortSignal) {
+async function runOnce({script, others}: Trial, {file, checkout}: Server, built: string, end: AbortSignal) {
   const folder = mkdtempSync(join(tmpdir(), 'etcdsim-confirm-'));
   try {
     const [bin, path, log] = [join(folder, 'bin'), join(folder, 'reproduce.sh'), join(folder, 'output')];
@@ -75,7 +90,13 @@ async function runOnce({script, others}: Trial, {file}: Server, end: AbortSignal
     for (const [name, target] of Object.entries({...others, etcd: file})) symlinkSync(resolve(target), join(bin, name));
     writeFileSync(path, script);
     // Variables of this process, such as ETCD_NAME or a secret, must not reach the servers.
-    const env = {PATH: [bin, dirname(resolve(file)), process.env['PATH']].join(delimiter), TMPDIR: folder};
+    const env = {
+      ...Object.fromEntries(Object.entries(process.env).filter(([name]) => VARIABLES_OF_GO.test(name))),
+      PATH: [bin, dirname(resolve(file)), process.env['PATH']].join(delimiter),
+      TMPDIR: folder,
+      [SOURCE_VARIABLE]: checkout,
+      [BUILD_VARIABLE]: built,
+    };
     const status = await statusOf(path, env, log, end);
     return {
       status,

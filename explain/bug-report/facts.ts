@@ -3,6 +3,7 @@
 
 import {type Fields, fieldsOf, textOf} from '../../cluster/protocol/generator/bindings.ts';
 import {type FieldShape, type Plain, sharedCodec} from '../../cluster/protocol/generator/codec.ts';
+import type {Through} from '../../history/through.ts';
 import {defaultOf, listAt, messagesAt, responseTypeOf, valueAt} from '../script/messages.ts';
 import {nameInPeerUrl} from '../script/script.ts';
 
@@ -64,6 +65,16 @@ export function factsOf(rpc: string, response: Fields, named: (value: Plain) => 
   ];
 }
 
+/**
+ * Those that a package of the client must give as a member does. `leasing` writes keys of its own, so its revisions are
+ * higher. For `stm` and `naming`, the application makes up the responses.
+ */
+export function factsThrough(through: Through | undefined, facts: readonly Fact[]): Fact[] {
+  const used = through?.flags?.['package'];
+  if (used === 'stm' || used === 'naming') return [];
+  return facts.filter(({path}) => used !== 'leasing' || !`${path.at(-1)}`.endsWith('revision'));
+}
+
 function memberLine(member: Fields): string {
   const names = listAt(member, 'peerURLs').map((url) => nameInPeerUrl(textOf(url)) ?? url);
   return `${member['isLearner'] === true ? 'learner' : 'voter'} at ${names.join(' and ')}`;
@@ -102,7 +113,7 @@ function valueFacts({kind, message, values}: FieldShape, value: Plain, path: Fac
  * One line for each thing that a stream has delivered, by watch. Whether progress is reported depends on timing, so a
  * notification only shows in an event that it has overtaken. go-helpers.ts writes the same lines.
  */
-export function eventsFact(responses: readonly Fields[]): Fact {
+export function eventsFact(responses: readonly Fields[], hasHeaders = false): Fact {
   const lines: {readonly id: number; readonly text: string}[] = [];
   /** By watch; -1 stands for all that exist. */
   const notified = new Map<number, number>();
@@ -113,7 +124,7 @@ export function eventsFact(responses: readonly Fields[]): Fact {
     if (response['compact_revision'] !== undefined) add(`compacted at revision ${response['compact_revision']}`);
     else if (response['canceled'] === true) add('cancelled');
     else if (response['created'] === true) {
-      add('created');
+      add(hasHeaders ? `created at revision ${valueAt(response, ['header', 'revision']) ?? 0}` : 'created');
       notified.set(id, 0);
     } else if (events.length === 0)
       for (const one of notified.keys())

@@ -3,26 +3,28 @@
 // each of three seeds on a model without the defect.
 
 import {isDeepStrictEqual} from 'node:util';
+import {must} from '../../base/assert.ts';
 import {partsByHalves, withoutPart} from '../../base/halves.ts';
-import {InputError} from '../../base/input-error.ts';
 import {onlyReads, serviceOf} from '../../base/rpcs.ts';
 import type {Transcript} from '../../cluster/control/members/transcript.ts';
 import {findPlant} from '../../cluster/plants.ts';
 import type {StartSpec} from '../../cluster/port.ts';
+import {splitUnsimulated} from '../../cluster/setup/unsimulated-flags.ts';
 import {virtualEngineOf} from '../../history/engine.ts';
+import {withBlame} from '../../history/findings/component.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
-import {hasFlagNamed} from '../../server-core/release/flags.ts';
-import {qualifyFlags} from '../../server-core/server/qualify-flags.ts';
 import {Budget, explanationEvents} from '../repeat/budget.ts';
 import {type Action, rpcOf, variablesIn, variablesUsedBy} from '../script/script.ts';
 import {writeScript} from '../script/write-script.ts';
+import {endOf} from '../story/seen.ts';
 import {needsIntermediary, throughIn} from '../story/through.ts';
 import {candidatesOf, flagsIn, withFlags} from './candidates.ts';
 import {crashSignOf} from './crash-sign.ts';
 import {playScript, type Result, type Stage} from './play-script.ts';
 import {withProbes} from './probes.ts';
+import {withoutActions} from './without-actions.ts';
 import {commonResult, firstWrongResult, type WrongResult} from './wrong-result.ts';
 
 /** Each with other pauses, so that nothing is expected that depends on the exact moment at which a lease ends. */
@@ -46,6 +48,12 @@ export interface FailingScript extends Omit<WrongResult, 'index'> {
 export const dependsOnTiming = ({actions, rate}: FailingScript): boolean =>
   rate === undefined ? actions.some((action) => action.do === 'load') : rate.failedCount < rate.runCount;
 
+/** What the action gives on correct members, if the verdict means nothing after another result. */
+export function demandedAt({actions, correct, got}: FailingScript, at: number): Result | undefined {
+  // The request that ends a member can fail with it.
+  return got.kind === 'exited' && at === actions.findLastIndex(rpcOf) ? undefined : correct[at];
+}
+
 interface Found extends WrongResult {
   readonly actions: readonly Action[];
   readonly correct: FailingScript['correct'];
@@ -55,23 +63,14 @@ interface Found extends WrongResult {
 /** A binary can have flags that the model of its release does not know, or does not simulate. */
 const withKnownFlags = (spec: StartSpec): StartSpec => ({
   ...spec,
-  flags: Object.fromEntries(Object.entries(spec.flags).filter(([name, text]) => isSimulated(spec.release, name, text))),
+  flags: splitUnsimulated(spec.release, spec.flags).simulated,
 });
 
-function isSimulated(release: string, name: string, text: string): boolean {
-  if (!name.includes(':') && !hasFlagNamed(release, name)) return false;
-  try {
-    qualifyFlags(release, {[name]: text});
-    return true;
-  } catch (error) {
-    if (error instanceof InputError) return false;
-    throw error;
-  }
-}
-
 /** What the run has done until that time. */
-export const actionsOf = (record: RunRecord, transcript: Transcript, finding: Finding, untilUs: number): Action[] =>
-  writeScript(record, transcript, untilUs, 'shell', needsIntermediary(finding) ? throughIn(record) : undefined);
+export function actionsOf(record: RunRecord, transcript: Transcript, finding: Finding, untilUs: number): Action[] {
+  const through = needsIntermediary(withBlame(finding, record.blamed)) ? throughIn(record) : undefined;
+  return writeScript(record, transcript, untilUs, 'shell', through);
+}
 
 /** Undefined: no script fails, mostly because the failure needs another fault or concurrent requests. */
 export function failingScript(record: RunRecord, transcript: Transcript, finding: Finding): FailingScript | undefined {
@@ -80,13 +79,16 @@ export function failingScript(record: RunRecord, transcript: Transcript, finding
   const trials = new Trials(failing, finding, new Budget(explanationEvents(engine)));
   const specOf = engine.program === 'binary' ? withKnownFlags : undefined;
   // With all fixes, the model differs from a binary in more than its defect. So it is only the second choice.
-  const choices = engine.program === 'model' && record.plant === undefined ? [true] : [false, true];
-  const ends = new Set([finding.atUs ?? Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY]);
+  const fixes = fixableBugsIn(record.releases);
+  const isOfKnownBug = engine.program === 'model' && record.plant === undefined;
+  const choices = isOfKnownBug ? [true] : fixes.length === 0 ? [false] : [false, true];
+  // A look into the model finds a failure before a response shows it.
+  const ends = new Set([endOf({record, finding}), ...(engine.program === 'model' ? [Number.POSITIVE_INFINITY] : [])]);
   for (const untilUs of ends)
-    for (const actions of candidatesOf(actionsOf(record, transcript, finding, untilUs)))
+    for (const actions of candidatesOf(actionsOf(record, transcript, finding, untilUs), finding))
       for (const needsFixes of choices) {
-        const correct = {specOf, isReference: true, fixes: needsFixes ? fixableBugsIn(record.releases) : []};
-        const script = trials.shortest(withProbes(actions), correct);
+        const correct = {specOf, isReference: true, fixes: needsFixes ? fixes : []};
+        const script = trials.shortest(withProbes(actions, finding), correct);
         if (script !== undefined)
           return {...script, needsFixes, sign: engine.program === 'binary' ? crashSignOf(finding) : undefined};
       }
@@ -94,18 +96,23 @@ export function failingScript(record: RunRecord, transcript: Transcript, finding
 }
 
 /** Without the first ones, real members would differ from the simulated ones in ways that no trial shows. */
-const isRemovable = (action: Action, at: number): boolean =>
-  at > 0 && !['identify', 'lead', 'await', 'start-proxy'].includes(action.do);
+const isRemovable = (action: Action, at: number, all: readonly Action[]): boolean =>
+  at > 0 &&
+  !['identify', 'lead', 'await', 'start-proxy'].includes(action.do) &&
+  !all.slice(at, at + 2).some((one) => 'losesResponse' in one);
 
 const bindsNothing = (action: Action): boolean => !('binds' in action) || action.binds === undefined;
 
 /** Each group is first removed as a whole, which leaves few actions to be tried one by one. */
-const SELDOM_NEEDED: readonly ((action: Action, correct: Result | undefined) => boolean)[] = [
+const SELDOM_NEEDED: readonly ((action: Action, correct: Result | undefined, last: Action) => boolean)[] = [
   ({isProbe}) => isProbe === true,
   (action) => bindsNothing(action) && serviceOf(rpcOf(action) ?? '/') !== 'Auth',
   (action, correct) => correct?.kind !== 'ok' || (action.do === 'http' && rpcOf(action) === undefined),
   (action) => bindsNothing(action) && rpcOf(action) !== undefined && onlyReads(rpcOf(action) ?? ''),
   (action) => ['sleep', 'stop', 'start'].includes(action.do),
+  (action) => action.do === 'sleep',
+  (action, _, last) => 'stream' in action && !('stream' in last && last.stream === action.stream),
+  (action) => action.do === 'connect' || !['KV', 'Watch', undefined].includes(rpcOf(action)?.split('/')[0]),
 ];
 
 class Trials {
@@ -175,12 +182,13 @@ class Trials {
       if (!budget.isSpent && !isDeepStrictEqual(actions, best.actions)) best = this.find(actions, stage, best) ?? best;
     };
     const tryWithout = (removed: readonly Action[]): void => {
-      const rest = best.actions.filter((action) => !removed.includes(action));
+      const rest = withoutActions(best.actions, removed);
       attempt(rest.filter((_, at) => !isNeedlessWait(rest, at)));
     };
     const removable = (): Action[] => best.actions.slice(0, -1).filter(isRemovable);
+    const last = must(first.actions.at(-1), 'an action has failed');
     for (const isInGroup of SELDOM_NEEDED)
-      tryWithout(removable().filter((action) => isInGroup(action, best.correct[best.actions.indexOf(action)])));
+      tryWithout(removable().filter((action) => isInGroup(action, best.correct[best.actions.indexOf(action)], last)));
     attempt(withFlags(best.actions, () => false));
     for (const part of partsByHalves(() => removable().length, {isOnePass: true, isOver: () => budget.isSpent})) {
       const kept = withoutPart(removable(), part);
@@ -217,5 +225,7 @@ function isNeedlessWait(actions: readonly Action[], at: number): boolean {
   const [action, next] = [actions[at], actions[at + 1]];
   if (action?.do !== 'await' || next === undefined) return false;
   const isDisturbed = actions.slice(1, at).some((one) => ['start', 'stop', 'cut', 'signal'].includes(one.do));
-  return !isDisturbed || (next.do !== 'call' && next.do !== 'http') || next.member !== action.member;
+  return (
+    !isDisturbed || (next.do !== 'call' && next.do !== 'burst' && next.do !== 'http') || next.member !== action.member
+  );
 }

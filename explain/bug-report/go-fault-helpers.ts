@@ -87,6 +87,24 @@ func (c *OwnCluster) load(name string, pairs []string, send func(context.Context
 }
 `;
 
+const BURST = `
+// burst sends so many requests at once, with these pairs of metadata, and gives them up after the timeout.
+func (c *OwnCluster) burst(name string, count int64, timeout time.Duration, pairs []string, send func(context.Context, *grpc.ClientConn, int64)) {
+	conn := c.conn(name)
+	ctx, cancel := context.WithTimeout(metadata.AppendToOutgoingContext(context.Background(), pairs...), timeout)
+	defer cancel()
+	var clients sync.WaitGroup
+	for turn := range count {
+		clients.Add(1)
+		go func() {
+			defer clients.Done()
+			send(ctx, conn, turn)
+		}()
+	}
+	clients.Wait()
+}
+`;
+
 const CRASHES = `
 // crashes has the log of each process from the line on that reports a crash.
 func (c *OwnCluster) crashes() (text string) {
@@ -105,7 +123,7 @@ const UNPACK = `
 // unpack gives the member a file as the run has left it. The files name simulated peers, so a proxy at which nothing
 // listens keeps the member from dialling them.
 func (c *OwnCluster) unpack(name, path string, size int64, packed string) {
-	nowhere := "http://127.0.0.1:" + strconv.Itoa(e2e.EtcdProcessBasePort+5*len(c.names))
+	nowhere := "http://127.0.0.1:" + strconv.Itoa(c.port+5*len(c.names))
 	c.procs[name].Config().EnvVars = map[string]string{"HTTP_PROXY": nowhere, "HTTPS_PROXY": nowhere}
 	reader, err := gzip.NewReader(base64.NewDecoder(base64.StdEncoding, strings.NewReader(packed)))
 	require.NoError(c.t, err)
@@ -123,5 +141,6 @@ export const GO_FAULT_HELPERS: readonly (readonly [call: string, code: string])[
   ['c.signal(', SIGNAL],
   ['c.relay(', RELAY],
   ['c.load(', LOAD],
+  ['c.burst(', BURST],
   ['c.crashes(', CRASHES],
 ];

@@ -4,8 +4,10 @@
 
 import {SECOND_US} from '../../base/time-units.ts';
 import {CALL_US, EVENTS_US, MOVED, PATIENCE_US, PROXY} from '../script/script.ts';
+import {GO_CLIENT_HELPERS} from './go-client-helpers.ts';
 import {GO_FAULT_HELPERS} from './go-fault-helpers.ts';
 import {GO_HTTP_HELPERS} from './go-http-helpers.ts';
+import {GO_TLS_HELPERS} from './go-tls.ts';
 
 const seconds = (us: number): string => `${us / SECOND_US}*time.Second`;
 
@@ -13,19 +15,23 @@ export const GO_CLUSTER = `
 // OwnCluster has a process of the framework for each name. None of them runs at first.
 type OwnCluster struct {
 	t     *testing.T
+	port  int
 	names []string
 	procs map[string]e2e.EtcdProcess
 	conns map[string]*grpc.ClientConn
 	flags []string
 	env   map[string]string
+	// relayed has the addresses at which the proxy or client reaches members, if it does so through a relay.
+	relayed map[string]string
 	// started has each process of a name, also after its end.
 	started map[string][]*expect.ExpectProcess
 }
 
 func newOwnCluster(t *testing.T, names ...string) *OwnCluster {
-	epc, err := e2e.InitEtcdProcessCluster(t, e2e.NewConfig(e2e.WithClusterSize(len(names)), e2e.WithKeepDataDir(true)))
+	port := 21000 + rand.Intn(11000)
+	epc, err := e2e.InitEtcdProcessCluster(t, e2e.NewConfig(e2e.WithClusterSize(len(names)), e2e.WithKeepDataDir(true), e2e.WithBasePort(port)))
 	require.NoError(t, err)
-	c := &OwnCluster{t: t, names: names, procs: map[string]e2e.EtcdProcess{}, conns: map[string]*grpc.ClientConn{}}
+	c := &OwnCluster{t: t, port: port, names: names, procs: map[string]e2e.EtcdProcess{}, conns: map[string]*grpc.ClientConn{}}
 	c.started = map[string][]*expect.ExpectProcess{}
 	for i, name := range names {
 		c.procs[name] = epc.Procs[i]
@@ -114,7 +120,7 @@ func (c *OwnCluster) conn(name string) *grpc.ClientConn {
 const DIAL = `
 func (c *OwnCluster) dial(name string) *grpc.ClientConn {
 	options := grpc.WithDefaultCallOptions(grpc.WaitForReady(true), grpc.MaxCallRecvMsgSize(math.MaxInt32))
-	conn, err := grpc.NewClient("passthrough:///"+c.address(name), grpc.WithTransportCredentials(insecure.NewCredentials()), options)
+	conn, err := grpc.NewClient("passthrough:///"+c.address(name), grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithAuthority(name), options)
 	require.NoError(c.t, err)
 	c.t.Cleanup(func() { conn.Close() })
 	return conn
@@ -124,8 +130,8 @@ func (c *OwnCluster) dial(name string) *grpc.ClientConn {
 const ADDRESS = `
 // address is where clients reach a member, or the proxy.
 func (c *OwnCluster) address(name string) string {
-	if name == "${PROXY}" {
-		return "127.0.0.1:" + strconv.Itoa(e2e.EtcdProcessBasePort+5*len(c.names))
+	if strings.HasSuffix(name, "${PROXY}") {
+		return "127.0.0.1:" + strconv.Itoa(c.port+5*len(c.names))
 	}
 	return strings.TrimPrefix(c.procs[name].Config().ClientURL, "http://")
 }
@@ -136,10 +142,19 @@ const START_PROXY = `
 func (c *OwnCluster) startProxy(command string, members []string, flags ...string) *expect.ExpectProcess {
 	var endpoints []string
 	for _, name := range members {
-		endpoints = append(endpoints, c.address(name))
+		endpoints = append(endpoints, cmp.Or(c.relayed[name], c.address(name)))
 	}
 	args := []string{e2e.BinPath.Etcd, command, "start", "--endpoints=" + strings.Join(endpoints, ","), "--listen-addr=" + c.address("${PROXY}")}
-	proc, err := e2e.SpawnCmd(append(args, flags...), nil)
+	proc := c.spawn(append(args, flags...), nil)
+	require.NoError(c.t, c.await("${PROXY}"))
+	return proc
+}
+`;
+
+const SPAWN = `
+// spawn starts the process between the test and the members.
+func (c *OwnCluster) spawn(args []string, env map[string]string) *expect.ExpectProcess {
+	proc, err := e2e.SpawnCmd(args, env)
 	require.NoError(c.t, err)
 	c.started["${PROXY}"] = append(c.started["${PROXY}"], proc)
 	c.t.Cleanup(func() {
@@ -147,7 +162,6 @@ func (c *OwnCluster) startProxy(command string, members []string, flags ...strin
 		proc.Wait()
 		_ = proc.Close()
 	})
-	require.NoError(c.t, c.await("${PROXY}"))
 	return proc
 }
 `;
@@ -343,10 +357,17 @@ func (s *OwnStream) send(req *pb.WatchRequest) {
 `;
 
 const EVENTS = `
-// events waits for what is on its way, and describes all that each watch has received.
+// events waits for what is on its way, and longer if it has fewer lines than count. It describes all that each watch has received.
 // Whether progress is reported depends on timing, so a notification only shows in an event that it has overtaken.
-func (s *OwnStream) events() []string {
-	time.Sleep(${seconds(EVENTS_US).replace('*', ' * ')})
+func (s *OwnStream) events(count int, hasHeaders bool) (lines []string) {
+	for tries := 0; tries == 0 || len(lines) < count && tries < ${CALL_US / EVENTS_US}; tries++ {
+		time.Sleep(${seconds(EVENTS_US).replace('*', ' * ')})
+		lines = s.lines(hasHeaders)
+	}
+	return lines
+}
+
+func (s *OwnStream) lines(hasHeaders bool) []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	byWatch, notified := map[int64][]string{}, map[int64]int64{}
@@ -359,7 +380,7 @@ func (s *OwnStream) events() []string {
 		case resp.Canceled:
 			add("cancelled")
 		case resp.Created:
-			add("created")
+			add(map[bool]string{false: "created", true: fmt.Sprint("created at revision ", resp.Header.GetRevision())}[hasHeaders])
 			notified[id] = 0
 		case len(resp.Events) == 0:
 			for one := range notified {
@@ -389,12 +410,15 @@ func (s *OwnStream) events() []string {
 
 /** Each by the call that needs it. A helper uses only those after it. */
 export const GO_HELPERS: readonly (readonly [call: string, code: string])[] = [
+  ...GO_CLIENT_HELPERS,
   ...GO_FAULT_HELPERS,
   ...GO_HTTP_HELPERS,
+  ...GO_TLS_HELPERS,
   ['c.useProgram(', USE_PROGRAM],
   ['c.rangeStream(', RANGE_STREAM],
   ['c.snapshot(', SNAPSHOT],
   ['c.startProxy(', START_PROXY],
+  ['c.spawn(', SPAWN],
   ['c.memberID(', MEMBER_ID],
   ['c.lead(', LEAD],
   ['c.await(', AWAIT],
@@ -413,16 +437,24 @@ export const GO_HELPERS: readonly (readonly [call: string, code: string])[] = [
 /** In the groups of etcd's style. Each is imported if the code uses its last part, or its name before the space. */
 export const GO_IMPORTS: readonly (readonly string[])[] = [
   [
+    'cmp',
     'compress/gzip',
     'context',
+    'crypto/ecdsa',
+    'crypto/elliptic',
+    'cryptorand crypto/rand',
+    'crypto/tls',
+    'crypto/x509',
     'encoding/base64',
     'encoding/json',
+    'encoding/pem',
     'errors',
     'fmt',
     'io',
     'maps',
     'math',
     'math/big',
+    'math/rand',
     'net',
     'net/http',
     'os',

@@ -31,6 +31,43 @@ func (c *OwnCluster) http(name, method, path, body string, headers ...string) Ow
 }
 `;
 
+const CONNECT = `
+// connect sends these parts to the client or peer listener. Then it reads all responses, ignores them, closes or resets.
+func (c *OwnCluster) connect(name, listener, then string, parts ...string) {
+	for at, part := range parts {
+		parts[at] = strings.ReplaceAll(part, "{url}", c.peerURL(name))
+	}
+	if strings.Contains(strings.Join(parts, ""), "{") {
+		if resp, err := pb.NewMaintenanceClient(c.conn(name)).Status(c.ctx(), &pb.StatusRequest{}); err == nil {
+			cluster, member := strconv.FormatUint(resp.Header.ClusterId, 16), strconv.FormatUint(resp.Header.MemberId, 16)
+			for at, part := range parts {
+				parts[at] = strings.NewReplacer("{cluster}", cluster, "{member}", member, "{version}", resp.Version).Replace(part)
+			}
+		}
+	}
+	address := map[string]string{"client": c.address(name), "peer": c.procs[name].Config().PeerURL.Host}[listener]
+	conn, err := net.Dial("tcp", address)
+	require.NoError(c.t, err)
+	c.t.Cleanup(func() { conn.Close() })
+	if then != "ignore" {
+		go func() { _, _ = io.Copy(io.Discard, conn) }()
+	}
+	for _, part := range parts {
+		// The member may stop reading at any time.
+		_ = conn.SetWriteDeadline(time.Now().Add(${CALL_US / SECOND_US} * time.Second))
+		_, _ = io.WriteString(conn, part)
+		time.Sleep(10 * time.Millisecond)
+	}
+	if then == "reset" {
+		_ = conn.(*net.TCPConn).SetLinger(0)
+	}
+	if then == "reset" || then == "close" {
+		conn.Close()
+	}
+	time.Sleep(100 * time.Millisecond)
+}
+`;
+
 const NUMBER = `
 func (p OwnPage) number(path ...any) *big.Int {
 	number, _ := new(big.Int).SetString(p.text(path...), 10)
@@ -77,6 +114,7 @@ func (p OwnPage) at(path ...any) (value any) {
 `;
 
 export const GO_HTTP_HELPERS: readonly (readonly [call: string, code: string])[] = [
+  ['c.connect(', CONNECT],
   ['c.http(', HTTP],
   ['.number(', NUMBER],
   ['.bytes(', BYTES],

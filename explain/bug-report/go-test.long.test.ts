@@ -6,13 +6,20 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
 import {findGo} from '../../base/testing/outside.ts';
+import {attemptsOf} from '../../cluster/clients/tls/attempts.ts';
+import {Holders} from '../../cluster/clients/tls/holders.ts';
+import {CALLER_NAMES} from '../../cluster/clients/tls/tls-schema.ts';
 import {sharedCodec} from '../../cluster/protocol/generator/codec.ts';
 import {MODEL} from '../../history/engine.ts';
+import {TLS_RULES} from '../../history/findings/rules/tls.ts';
 import {CHOSEN} from '../script/chosen-values.ts';
 import {requestTypeOf, responseTypeOf} from '../script/messages.ts';
 import {idOf} from '../script/script.ts';
 import {eventsFact, factsOf} from './facts.ts';
+import {PROMISES} from './go-client-helpers.ts';
+import {mainWithClient} from './go-package.ts';
 import {goTest} from './go-test.ts';
+import {tlsScript} from './tls-script.ts';
 
 const go = findGo();
 const MODULE = join(import.meta.dirname, '../../.ci/etcd/3.7.5');
@@ -56,6 +63,7 @@ const script = (actions, expected = ok()) => ({
   actions: [START, ...actions],
   correct: [ok(), ...actions.map((_, at) => (at % 2 === 0 ? ok() : undefined))],
   expected,
+  got: {kind: actions.length % 2 === 0 ? 'exited' : 'rejected'},
 });
 
 /** As in write-script.ts: scripts leave out gRPC's health service, and the streams that never end. */
@@ -167,6 +175,37 @@ function ofFaultsAndRaces() {
   ];
 }
 
+function ofClientAndConnections() {
+  const client = {do: 'start-proxy', through: {program: 'clientv3', flags: {package: 'leasing'}}, members: ['m1']};
+  const burst = (more) => ({...call('Lock/Lock', {lease: '1'}), do: 'burst', member: 'proxy', count: 9, ...more});
+  const connect = {do: 'connect', member: 'm1', listener: 'peer', sends: [TEXT, {text: 'a', count: 9}], then: 'reset'};
+  const revision = {$: 'revision', name: 'revision1'};
+  return [
+    ...Object.keys(PROMISES).map((rule) => script([client, {do: 'promise', rule}])),
+    script([client, burst({counted: 'lease'}), burst({losesResponse: true}), call('KV/Range', {})]),
+    script([client, ...[true, false].map((isOn) => ({do: 'isolate', isOn})), call('KV/Range', {})]),
+    script([
+      call('KV/Put', {}, {binds: {variable: revision, path: ['header', 'revision']}}),
+      call('KV/Compact', {revision}),
+    ]),
+    script([connect, call('KV/Range', {})]),
+  ];
+}
+
+/** Each caller, and each rule at least once. */
+function ofTls() {
+  const tls = {clientAuth: 'required', peerAuth: 'required', clientCrl: true, secondCa: true, clientCertFiles: true};
+  const holders = new Holders({...tls, addresses: true}, () => '10.0.0.1');
+  const rules = Object.keys(TLS_RULES).filter((rule) => rule !== 'old-certificate-presented');
+  return attemptsOf(tls, holders, {member: 'm1', callers: CALLER_NAMES, isBrief: true}, false)
+    .filter(({listener}) => listener.name === 'client')
+    .map((attempt, at) => {
+      const attempts = [{message: '', attempt, revoked: [10], wallMs: 0, isBesideSilent: at === 0}];
+      const finding = {rule: rules[at % rules.length], member: 'm1', message: ''};
+      return tlsScript(tls, {starts: [{atUs: 0, member: 'm1', spec}], attempts}, finding);
+    });
+}
+
 const fileOf = (one, at) =>
   goTest(one, {name: `TestScript${at}`, suffix: `N${at}`, comment: ['A comment.'], engine: MODEL});
 
@@ -187,12 +226,18 @@ test.skipIf(go === undefined)('every call, variable, action and assertion compil
   expect(RPCS).toEqual(expect.arrayContaining(['KV/Txn', 'Auth/RoleGrantPermission', 'Election/Proclaim']));
   // Most RPCs have no alternatives, so their variants give the same file.
   const texts = new Map(
-    [...ofCalls(), ...ofVariables(), ...ofOtherActions(), ...ofPages(), ...ofFaultsAndRaces()].map((one) => [
-      fileOf(one, 0),
-      one,
-    ]),
+    [
+      ...ofCalls(),
+      ...ofVariables(),
+      ...ofOtherActions(),
+      ...ofPages(),
+      ...ofFaultsAndRaces(),
+      ...ofClientAndConnections(),
+      ...ofTls(),
+    ].map((one) => [fileOf(one, 0), one]),
   );
-  expect(errorsIn([...texts.values()].map(fileOf))).toBe('');
+  const application = mainWithClient({flags: {package: 'naming'}}, ['downgrade', 'rangestream', 'resolver']);
+  expect(errorsIn([...[...texts.values()].map(fileOf), application])).toBe('');
 });
 
 test.skipIf(go === undefined)('an unused variable and a wrong field do not compile', {timeout: 600_000}, () => {

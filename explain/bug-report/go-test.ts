@@ -9,19 +9,27 @@ import {requestTypeOf} from '../script/messages.ts';
 import {
   type Action,
   type ActionOf,
+  CALL_US,
+  clientIn,
   idOf,
   isRepeated,
+  PATIENCE_US,
   PROXY,
   type Request,
   type Variable,
   variableOf,
 } from '../script/script.ts';
 import type {Fact} from './facts.ts';
-import type {FailingScript} from './failing-script.ts';
+import {demandedAt, type FailingScript} from './failing-script.ts';
+import {PROMISES} from './go-client-helpers.ts';
 import {GO_CLUSTER, GO_HELPERS, GO_IMPORTS} from './go-helpers.ts';
 import {goBytes, goMessage, goName, goTemplate, goText, goVariable, packageOf} from './go-literal.ts';
+import {TlsWriter} from './go-tls.ts';
 import {initialClusterOf, machinesOf, memberFlags, programsOf} from './member-flags.ts';
 import type {Result} from './play-script.ts';
+
+/** The test logs this before its last step. A failure before that says nothing about the bug. */
+export const VERDICT_BEGINS = 'This is what fails.';
 
 export interface GoTestOptions {
   /** Of the test function. */
@@ -39,7 +47,7 @@ export function goTest(script: FailingScript, {name, suffix, comment, engine}: G
   const own = (code: string): string =>
     code
       .replaceAll('newOwnCluster', `newCluster${suffix}`)
-      .replaceAll(/Own(Cluster|Stream|Page)/g, `etcdsim$1${suffix}`);
+      .replaceAll(/Own(Cluster|Stream|Page|Holder|Link)/g, `etcdsim$1${suffix}`);
   const statements = ['e2e.BeforeTest(t)', own(`c := newOwnCluster(t, ${machines})`), ...body];
   const test = [
     ...comment.map((line) => `// ${line.replaceAll(/[\p{Cc}\ufeff]/gu, ' ')}`.trimEnd()),
@@ -70,6 +78,7 @@ class BodyWriter {
   private readonly streams = new Set<number>();
   /** What the lines so far have set, by what they set. */
   private readonly settings = new Map<string, string>([['c.env', 'c.env = map[string]string{}']]);
+  private readonly tls = new TlsWriter();
   private hasError = false;
   private pageCount = 0;
 
@@ -79,17 +88,21 @@ class BodyWriter {
   }
 
   lines(): string[] {
-    const {actions, correct, expected} = this.script;
+    const {actions, expected, got} = this.script;
     const roundsAt = actions.findIndex((action) => action.do === 'rounds');
     const lines = actions.flatMap((action, at) => {
       const own =
         at < actions.length - 1
-          ? this.linesOf(action, correct[at]?.kind === 'ok' ? {kind: 'ok', facts: []} : undefined)
-          : ['', '// This is what fails.', ...this.linesOf(action, expected)];
+          ? this.linesOf(action, demandedAt(this.script, at)?.kind === 'ok' ? {kind: 'ok', facts: []} : undefined)
+          : ['', `t.Log(${goText(VERDICT_BEGINS)})`, ...this.linesOf(action, expected)];
       return own.map((line) => (roundsAt >= 0 && at > roundsAt && line !== '' ? `\t${line}` : line));
     });
     const relay = actions.some((action) => action.do === 'cut') ? ['cutLinks := c.relay()'] : [];
-    return [...relay, ...lines, ...(roundsAt < 0 ? [] : ['}'])];
+    const crashes = got.kind === 'exited' ? ['defer func() { t.Log(c.crashes()) }()'] : [];
+    const loss = actions.some((action) => 'losesResponse' in action || action.do === 'isolate')
+      ? ['link := c.link()']
+      : [];
+    return [...crashes, ...relay, ...loss, ...lines, ...(roundsAt < 0 ? [] : ['}'])];
   }
 
   /** `expected` undefined: any result will do. */
@@ -99,18 +112,18 @@ class BodyWriter {
         const names = action.starts.map(({member}) => goText(member)).join(', ');
         return [...this.configuration(action), assertion(`c.start(${names})`, expected)];
       }
-      case 'start-proxy': {
-        const {through, members} = action;
-        const args = [
-          goText(through.program),
-          `[]string{${members.map(goText).join(', ')}}`,
-          ...argumentsOf(through.flags ?? {}).map(goText),
-        ];
-        const isWatched = this.script.actions.some((one) => one.do === 'is-running' && one.member === PROXY);
-        return [`${isWatched ? 'proxy := ' : ''}c.startProxy(${args.join(', ')})`];
-      }
+      case 'start-proxy':
+        return [this.startOfProxy(action)];
+      case 'isolate':
+        return action.isOn
+          ? ['link.cut(true)']
+          : ['link.isCut.Store(false)', assertion(`c.await(${this.receiverOf({member: PROXY})})`, expected)];
+      case 'connect':
+        return [connection(action)];
       case 'stop':
-        return [`c.stop(${goText(action.member)}, e2e.EtcdProcess.${action.signal === 'SIGKILL' ? 'Kill' : 'Stop'})`];
+        return action === this.script.actions.at(-1)
+          ? judgedStop(action)
+          : [`c.stop(${goText(action.member)}, e2e.EtcdProcess.${action.signal === 'SIGKILL' ? 'Kill' : 'Stop'})`];
       case 'signal':
         return [`c.signal(${goText(action.member)}, syscall.${action.signal})`];
       case 'cut':
@@ -123,14 +136,26 @@ class BodyWriter {
         );
       case 'load':
         return [
-          `c.load(${[goText(action.member), `[]string{${metadataOf(action).join(', ')}}`].join(', ')}, func(ctx context.Context, conn *grpc.ClientConn) {`,
+          `c.load(${[this.receiverOf(action), `[]string{${metadataOf(action).join(', ')}}`].join(', ')}, func(ctx context.Context, conn *grpc.ClientConn) {`,
           `\t_, _ = ${callOf(action, 'ctx', 'conn')}`,
           '})',
         ];
+      case 'burst':
+        return this.burst(action);
       case 'rounds':
         return [`for range ${action.count} {`];
       case 'no-crash':
         return [`require.NotContains(t, c.crashes(), ${goText(action.sign)})`];
+      case 'promise':
+        return [
+          'require.Empty(t, c.broken(func(event string, report map[string]any, wrong map[any]any) {',
+          ...(PROMISES[action.rule] ?? []).map((line) => `\t${line}`),
+          '}))',
+        ];
+      case 'secure':
+        return this.tls.secure(action);
+      case 'attempt':
+        return this.tls.attempt(action);
       case 'identify':
         return [`${action.variable.name} := c.memberID(${goText(action.member)})`];
       case 'lead':
@@ -148,22 +173,24 @@ class BodyWriter {
       case 'watch':
         return this.watch(action);
       case 'events':
-        return factsIn(expected).map((fact) => factAssertion(fact, `stream${action.stream}`));
+        return factsIn(expected).map((fact) =>
+          factAssertion(
+            fact,
+            `stream${action.stream}.events(${[fact.value].flat().length}, ${action.hasHeaders === true})`,
+          ),
+        );
       case 'close':
         return [`stream${action.stream}.cancel()`];
-      case 'is-running': {
-        if (action.member === PROXY)
-          return [
-            'time.Sleep(time.Second)',
-            '_, running := proxy.ExitCode()',
-            'require.ErrorIs(t, running, expect.ErrProcessRunning, "the proxy has exited")',
-          ];
-        const member = goText(action.member);
-        return expected === undefined
-          ? []
-          : ['time.Sleep(time.Second)', `require.True(t, c.procs[${member}].IsRunning(), "the member has exited")`];
-      }
+      case 'is-running':
+        return action.member !== PROXY && expected === undefined ? [] : ['time.Sleep(time.Second)', ...running(action)];
     }
+  }
+
+  private startOfProxy({through, members}: ActionOf<'start-proxy'>): string {
+    const args = [`[]string{${members.map(goText).join(', ')}}`, ...argumentsOf(through.flags ?? {}).map(goText)];
+    const isWatched = this.script.actions.some((one) => one.do === 'is-running' && one.member === PROXY);
+    const start = through.program === 'clientv3' ? 'startClient(' : `startProxy(${goText(through.program)}, `;
+    return `${isWatched ? 'proxy := ' : ''}c.${start}${args.join(', ')})`;
   }
 
   private configuration({starts}: ActionOf<'start'>): string[] {
@@ -186,6 +213,11 @@ class BodyWriter {
     });
   }
 
+  private receiverOf({member, meant}: Pick<Request, 'member' | 'meant'>): string {
+    const client = member === PROXY ? clientIn(this.script.actions) : undefined;
+    return goText(client === undefined ? member : `${meant ?? client.members[0]}.${PROXY}`);
+  }
+
   private once(what: string, line: string, state = line): string[] {
     const isNew = this.settings.get(what) !== state;
     this.settings.set(what, state);
@@ -193,9 +225,9 @@ class BodyWriter {
   }
 
   private call(action: ActionOf<'call'>, expected: Result | undefined): string[] {
-    const {rpc, member, binds} = action;
+    const {rpc, binds} = action;
     const [, method] = rpc.split('/');
-    const call = callOf(action, `c.ctx(${metadataOf(action).join(', ')})`, `c.conn(${goText(member)})`);
+    const call = callOf(action, `c.ctx(${metadataOf(action).join(', ')})`, `c.conn(${this.receiverOf(action)})`);
     const facts = factsIn(expected);
     const response = binds === undefined ? (facts.length === 0 ? '_' : 'resp') : `${binds.variable.name}Resp`;
     const isDeclared = isRepeated(action) ? this.hasError : this.hasError && response === '_';
@@ -215,6 +247,23 @@ class BodyWriter {
       binds === undefined ? assertion('err', expected) : 'require.NoError(t, err)',
       ...(binds === undefined ? [] : [`${binds.variable.name} := ${response}.${binds.path.map(goName).join('.')}`]),
       ...facts.map((fact) => factAssertion(fact, response)),
+    ];
+  }
+
+  private burst(action: ActionOf<'burst'>): string[] {
+    const {count, counted, request, timeoutUs = CALL_US} = action;
+    const turn = counted === undefined ? {} : {[counted]: {$: 'lease', name: `${request[counted]} + turn`}};
+    const args = [
+      this.receiverOf(action),
+      count,
+      `${timeoutUs}*time.Microsecond`,
+      `[]string{${metadataOf(action).join(', ')}}`,
+    ];
+    return [
+      ...(action.losesResponse === true ? ['link.loseResponse()'] : []),
+      `c.burst(${args.join(', ')}, func(ctx context.Context, conn *grpc.ClientConn, turn int64) {`,
+      `\t_, _ = ${callOf({...action, request: {...request, ...turn}}, 'ctx', 'conn')}`,
+      '})',
     ];
   }
 
@@ -243,12 +292,33 @@ class BodyWriter {
 
   private watch(action: ActionOf<'watch'>): string[] {
     const stream = `stream${action.stream}`;
-    const opened = `${stream} := c.watch(${[goText(action.member), ...metadataOf(action)].join(', ')})`;
+    const opened = `${stream} := c.watch(${[this.receiverOf(action), ...metadataOf(action)].join(', ')})`;
     const isOpen = this.streams.has(action.stream);
     this.streams.add(action.stream);
     return [...(isOpen ? [] : [opened]), `${stream}.send(${goMessage('WatchRequest', action.request)})`];
   }
 }
+
+function connection({member, listener, then, sends}: ActionOf<'connect'>): string {
+  const parts = sends.map((part) =>
+    typeof part === 'string' ? goBytes(part) : `strings.Repeat(${goBytes(part.text)}, ${part.count})`,
+  );
+  return `c.connect(${[...[member, listener, then].map(goText), ...parts].join(', ')})`;
+}
+
+const running = ({member}: ActionOf<'is-running'>): string[] =>
+  member === PROXY
+    ? [
+        '_, running := proxy.ExitCode()',
+        'require.ErrorIs(t, running, expect.ErrProcessRunning, "the proxy has exited")',
+      ]
+    : [`require.True(t, c.procs[${goText(member)}].IsRunning(), "the member has exited")`];
+
+const judgedStop = ({member, signal}: ActionOf<'stop'>): string[] => [
+  `c.signal(${goText(member)}, syscall.${signal})`,
+  `hasEnded := func() bool { return !c.procs[${goText(member)}].IsRunning() }`,
+  `require.Eventually(t, hasEnded, ${PATIENCE_US / SECOND_US}*time.Second, time.Second, "the member still runs")`,
+];
 
 const factsIn = (result: Result | undefined): readonly Fact[] => (result?.kind === 'ok' ? result.facts : []);
 
@@ -274,6 +344,7 @@ const pathIn = (path: Fact['path']): string =>
 /** The call of a page that gives the value of each kind of variable. */
 const READERS: Readonly<Record<Variable['$'], (path: string) => string>> = {
   lease: (path) => `number(${path}).Int64()`,
+  revision: (path) => `number(${path}).Int64()`,
   member: (path) => `number(${path}).Uint64()`,
   key: (path) => `bytes(${path})`,
   token: (path) => `text(${path})`,
@@ -347,6 +418,6 @@ function factAssertion({path, kind, value}: Fact, response: string): string {
     case 'keys':
       return `require.ElementsMatch(t, [][]byte{${list(bytes)}}, ${field})`;
     case 'events':
-      return `require.Equal(t, ${lines()}, ${response}.events())`;
+      return `require.Equal(t, ${lines()}, ${response})`;
   }
 }

@@ -9,7 +9,7 @@ import {finding} from '../../history/findings/finding.ts';
 import {parsePlan} from '../../scenarios/plan/plan.ts';
 import {runPlan} from '../../scenarios/plan/run-plan.ts';
 import {bugReportOf} from './bug-report.ts';
-import {confirmationOf} from './report-files.ts';
+import {tried} from './report-files.ts';
 
 const path = findRealBinaries().get('3.5.16');
 const named = (name) => ({who: 'named', names: [name]});
@@ -39,7 +39,7 @@ describe.runIf(path !== undefined && isFullSweep)('on a binary', {timeout: 600_0
     // etcd is right to exit here, so the run has no finding of its own.
     const {atUs, lastWords} = record.timeline.find(({how}) => how === 'panic');
     const report = bugReportOf(record, finding('member-exited', {member: 'm1', atUs, error: lastWords}), 'small.json');
-    const {failing} = await confirmationOf(report, undefined, {seconds: 300});
+    const {failing} = (await tried(report, undefined, {seconds: 300})).confirmation;
     expect([failing.shownCount > 0, failing.passedCount]).toEqual([true, 0]);
   });
 });

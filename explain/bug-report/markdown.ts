@@ -14,12 +14,16 @@ import {guaranteeOf, isOnlyExpected, promiseOf} from '../../reports/guarantees.t
 import type {Story} from '../../reports/story/story.ts';
 import {eventLines, lastLinesTitle, rateText} from '../../reports/story/story-text.ts';
 import {escapedBytes} from '../script/messages.ts';
-import {type Action, PROXY, variableOf} from '../script/script.ts';
+import {type Action, clientIn, PROXY, variableOf} from '../script/script.ts';
+import {SOURCE_VARIABLE} from './checkout-lines.ts';
 import {type Fact, pathText} from './facts.ts';
 import type {FailingScript} from './failing-script.ts';
+import {MAIN_FILE} from './go-package.ts';
 import {listedMoves} from './listed-moves.ts';
 import type {Result} from './play-script.ts';
-import {SCRIPT_FILE, type ShellScript} from './shell-script.ts';
+import {programsNeededBy, SCRIPT_FILE} from './script-file.ts';
+import type {ShellScript} from './shell-script.ts';
+import {PATCH_FILE, type StallPatch} from './stall-patch.ts';
 import {factLike} from './wrong-result.ts';
 
 export interface ReportParts {
@@ -35,9 +39,8 @@ export interface ReportParts {
   readonly reproduction:
     | {
         readonly script: FailingScript;
-        /** Undefined: `obstacle` says why. */
-        readonly shell: ShellScript | undefined;
-        readonly obstacle: string | undefined;
+        readonly shell: ShellScript;
+        readonly patch: StallPatch | undefined;
         readonly testFile: string;
         readonly testCommand: string;
       }
@@ -58,7 +61,7 @@ const fenceFor = (text: string, least: number): string =>
   '`'.repeat(Math.max(least, ...[...text.matchAll(/`+/g)].map(([run]) => run.length + 1)));
 
 function block(lines: readonly string[], language = 'text'): string {
-  const text = lines.join('\n').replaceAll(/[^\P{Cc}\n]/gu, ' ');
+  const text = lines.join('\n').replaceAll(/[^\P{Cc}\n\t]/gu, ' ');
   const fence = fenceFor(text, 3);
   return `${fence}${language}\n${text}\n${fence}`;
 }
@@ -102,9 +105,10 @@ function resultLines(result: Result, asserted: readonly Fact[]): string[] {
 
 const span = (text: string): string => [fenceFor(text, 1), text, fenceFor(text, 1)].join(text.includes('`') ? ' ' : '');
 
-function subjectOf(action: Action | undefined): string {
+function subjectOf(actions: readonly Action[]): string {
+  const action = actions.at(-1);
   if (action?.do !== 'call' && action?.do !== 'http') return action?.do === 'events' ? 'The watch' : 'The last step';
-  const to = action.member === PROXY ? 'the proxy' : action.member;
+  const to = action.member === PROXY ? (clientIn(actions) ? 'the Go client' : 'the proxy') : action.member;
   if (action.do === 'call') return `The last request, ${action.rpc} to ${to},`;
   const headers = Object.keys(action.headers).map(span);
   const withHeaders = headers.length === 0 ? '' : ` with the header${headers.length > 1 ? 's' : ''} ${listed(headers)}`;
@@ -194,32 +198,44 @@ function answersOf({finding, story, reproduction}: ReportParts, confirmation: Co
 
 function basisOf({actions, rate}: FailingScript): string {
   if (rate !== undefined) return `In the simulation, these steps fail in ${rate.failedCount} of ${rate.runCount} runs.`;
+  if (actions[0]?.do === 'secure') return 'It makes new certificates, and has only the one request that has failed.';
   return actions.some((action) => action.do === 'unpack')
     ? 'It contains the data directory as the faults of the simulated run have left it, so only a fix of the start makes it pass.'
     : 'This is a race. The simulation has forced it; these steps leave it to chance, and repeat it.';
 }
 
+function patchParagraphs({text, failpoint, ms}: StallPatch): string[] {
+  const instead = `A build with failpoints needs no patch: set \`GOFAIL_FAILPOINTS='${failpoint}=sleep(${ms})'\`.`;
+  return [
+    `Repetition alone has not shown it, so the script builds etcd with \`${PATCH_FILE}\`, which only adds a sleep. The test needs such a build too.`,
+    block(text.trimEnd().split('\n'), 'diff'),
+    ...(failpoint === undefined ? [] : [instead]),
+  ];
+}
+
 function answersOfScript(
-  {script, shell, obstacle, testFile, testCommand}: Extract<ReportParts['reproduction'], {script: unknown}>,
+  {script, shell, patch, testFile, testCommand}: Extract<ReportParts['reproduction'], {script: unknown}>,
   confirmation: Confirmation,
 ): Answers {
   const {actions, expected, got, needsFixes, sign} = script;
   const asserted = expected.kind === 'ok' ? expected.facts : [];
-  const subject = subjectOf(actions.at(-1));
+  const subject = subjectOf(actions);
   const model = `etcdsim's model of this release${needsFixes ? ', with its known bugs fixed' : ''}`;
   const simulated = basisOf(script);
-  const ofShell =
-    shell === undefined
-      ? [obstacle ?? '']
-      : [
-          `Run \`bash ${SCRIPT_FILE}\` with ${listed(shell.programs.map(span))} on the \`PATH\`. It exits with 1 if the failure shows, with 0 if not, and with 2 if it could not try. ${simulated}`,
-          foldedIfLong('Its steps', shell.steps, 'bash'),
-          block([`${confirmationText(confirmation)}.`]),
-        ];
+  const source =
+    shell.compilation.length > 0 ? ` It compiles in the checkout of that etcd, or in \`$${SOURCE_VARIABLE}\`.` : '';
+  const place =
+    clientIn(actions) === undefined
+      ? 'Put it into `tests/e2e`'
+      : `The application in \`${MAIN_FILE}\` makes each of its requests with clientv3. Put both files into a new folder in \`tests\``;
   const steps = [
-    ...ofShell,
-    `\`${testFile}\` has the steps as a test. Put it into \`tests/e2e\` of etcd 3.6 or newer, and run \`${testCommand}\` there.`,
+    `Run \`bash ${SCRIPT_FILE}\` with ${listed(programsNeededBy(shell).map(span))} on the \`PATH\`.${source} It exits with 1 if the failure shows, with 0 if not, and with 2 if it could not try. ${simulated}`,
+    foldedIfLong('Its steps', shell.steps, shell.isOfTest ? 'go' : 'bash'),
+    ...(patch === undefined ? [] : patchParagraphs(patch)),
+    block([`${confirmationText(confirmation)}.`]),
+    `\`${testFile}\` has the steps as a test. ${place} of etcd 3.6 or newer, and run \`${testCommand}\` there.`,
   ];
+  if (got.kind === 'broken') return {happened: [block([got.error])], expected: [], steps};
   if (got.kind === 'exited') {
     const happened = [block([got.error, ...(sign === undefined || got.error.includes(sign) ? [] : [`in ${sign}`])])];
     return {happened, expected: ['The process should keep running.'], steps};
@@ -233,7 +249,7 @@ function answersOfScript(
 
 /** They are of no interest if the steps fail without them. */
 function stallsOf({stalls, reproduction}: ReportParts): string[] {
-  const isWithout = 'script' in reproduction && reproduction.script.rate !== undefined;
+  const isWithout = 'script' in reproduction && (reproduction.script.rate ?? reproduction.patch) !== undefined;
   if (isWithout || stalls.length === 0 || 'experiments' in reproduction) return [];
   return [
     'At the failure, goroutines of the simulated run stood still here. A sleep or a failpoint at these lines makes the race likelier:',

@@ -49,9 +49,10 @@ export function machinesOf(actions: readonly Action[]): string[] {
   const starts = actions.flatMap((action) => (action.do === 'start' ? action.starts : []));
   const started = starts.flatMap(({member, spec}) => [member, ...initialClusterOf(spec).map(({name}) => name)]);
   const asked = actions.flatMap((action) => ('member' in action && action.member !== PROXY ? [action.member] : []));
+  const meant = actions.flatMap((action) => ('meant' in action ? (action.meant ?? []) : []));
   const named = actions.flatMap(variablesUsedBy).flatMap(({$, name}) => ($ === 'url' ? [name.replace(MOVED, '')] : []));
   const cut = actions.flatMap((action) => (action.do === 'cut' ? action.links.flat() : []));
-  return [...new Set([...started, ...cut, ...asked, ...named])].sort();
+  return [...new Set([...started, ...cut, ...asked, ...meant, ...named])].sort();
 }
 
 /** The program that a member runs: `etcd` for the newest release of the script, and `etcd-3.5.16` for another. */

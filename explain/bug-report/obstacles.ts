@@ -9,9 +9,9 @@ import type {RunRecord} from '../../history/run-record.ts';
 import {listed} from '../../reports/format.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import {isScriptable} from '../script/fault-actions.ts';
-import {needsIntermediary} from '../story/through.ts';
 import {faultWords} from '../story/words.ts';
 import {crashSignOf} from './crash-sign.ts';
+import {PROMISES} from './go-client-helpers.ts';
 
 /** Each trial executes all of them several times. */
 const CALLS_MAX = 2_000;
@@ -21,11 +21,10 @@ export function obstacleIn(record: RunRecord, {starts, calls}: Transcript, findi
   if (finding.check === 'program' && clientOf(virtualEngineOf(record)) !== undefined)
     return 'it is your program that has failed';
   if (isRace(finding)) return 'a data race shows in no response';
-  if (checkNamed(finding.check).needs === 'functions' && finding.rpc === undefined && !crashSignOf(finding))
+  const isSeen =
+    finding.rpc !== undefined || finding.rule === 'shutdown-hangs' || finding.rule in PROMISES || crashSignOf(finding);
+  if (checkNamed(finding.check).needs === 'functions' && !isSeen)
     return 'they compare only responses, and this failure needs a look at the process';
-  if (finding.check === 'tls') return 'it needs certificates, which only the replay makes';
-  if (record.through === 'clientv3' && needsIntermediary(finding))
-    return 'they send plain gRPC, and this failure needs the Go client. In the steps below, an application makes each request with the matching method of clientv3';
   if (record.excerpt !== undefined || calls.filter(({host}) => host !== 'status').length > CALLS_MAX)
     return 'the run has too many requests';
   if (record.releases.some(isV2Only)) return 'a release of the run has only the v2 API';
@@ -48,6 +47,7 @@ export function otherFaultsIn({timeline}: RunRecord, {atUs: foundUs = Number.POS
 }
 
 export function whyNoScriptFails(record: RunRecord, finding: Finding): string {
+  if (finding.check === 'tls') return 'it needs a certificate that changes during the run';
   const kinds = otherFaultsIn(record, finding);
   return kinds.length === 0
     ? 'its steps do not fail if they follow each other: the failure needs exact timing, or shows only inside a member or in its files'

@@ -2,21 +2,24 @@
 
 import {must} from '../../base/assert.ts';
 import type {Env} from '../../base/env/env.ts';
-import {after, condition, type Fiber, Signal, select, sleepUs} from '../../base/env/fiber.ts';
+import {after, condition, type Fiber, Signal, select, sleepUs, until} from '../../base/env/fiber.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import {Intermediary} from '../../cluster/clients/intermediary/intermediary.ts';
+import type {CallOf} from '../../cluster/clients/requests/request-schema.ts';
+import {namesIdentity} from '../../cluster/clients/requests/rude-bytes.ts';
+import {RudeConnections} from '../../cluster/clients/requests/rude-connections.ts';
 import type {SimulatedOptions} from '../../cluster/engines/model/simulated-options.ts';
 import {SimulatedCluster} from '../../cluster/engines/simulated/simulated-cluster.ts';
 import type {StartSpec} from '../../cluster/port.ts';
 import {clientAddress} from '../../cluster/protocol/etcdctl/commands.ts';
 import {type Fields, fieldsOf, textOf} from '../../cluster/protocol/generator/bindings.ts';
 import {type Plain, sharedCodec} from '../../cluster/protocol/generator/codec.ts';
+import type {Through} from '../../history/through.ts';
 import type {HttpHead} from '../../server-core/api/payloads.ts';
 import type {ClientStream} from '../../server-core/client/client-stream.ts';
 import {Endpoint} from '../../server-core/client/endpoint.ts';
 import {type Method, RPCS} from '../../server-core/etcdserverpb/rpc.ts';
 import type {RpcError} from '../../server-core/rpctypes/error.ts';
-import type {NetworkHandle} from '../../sim/network.ts';
 import {costOfRun, spend} from '../repeat/budget.ts';
 import {gatewayResponse, jsonIn} from '../script/gateway-paths.ts';
 import {plainResponse, requestTypeOf, valueAt, withEachValue} from '../script/messages.ts';
@@ -37,12 +40,17 @@ import {
   variableOf,
   variablesUsedBy,
 } from '../script/script.ts';
-import {eventsFact, type Fact, factsOf, joinedRange} from './facts.ts';
+import {eventsFact, type Fact, factsOf, factsThrough, joinedRange} from './facts.ts';
+import {Links} from './play-links.ts';
 
 export type Result =
   | {readonly kind: 'ok'; readonly facts: readonly Fact[]}
-  /** `rejected`: etcd has decided so. `unavailable`: it may have succeeded at another moment. `exited`: the member has. */
-  | {readonly kind: 'rejected' | 'unavailable' | 'exited'; readonly error: string; readonly httpStatus?: number}
+  /** `rejected`: etcd has decided so. `unavailable`: it may have succeeded at another moment. `exited`: the member has. `broken`: a promise is. */
+  | {
+      readonly kind: 'rejected' | 'unavailable' | 'exited' | 'broken';
+      readonly error: string;
+      readonly httpStatus?: number;
+    }
   /** It needs a variable that has no value, or a stream that is not open. */
   | {readonly kind: 'skipped'};
 
@@ -53,6 +61,7 @@ export interface Stage extends Pick<SimulatedOptions, 'engine' | 'defects' | 'fi
   readonly isReference?: boolean;
 }
 
+type Receiver = Pick<Request, 'member' | 'meant'>;
 type Failure = Exclude<Result, {kind: 'ok'}>;
 type Answer = {readonly kind: 'answered'; readonly response: Fields} | Failure;
 
@@ -106,10 +115,11 @@ class Player {
   private readonly specOf: (spec: StartSpec) => StartSpec;
   private readonly host: ReturnType<SimulatedCluster['host']>;
   /** A correct proxy answers as a member does, so on the model the first member stands for it. */
-  private proxyAddress = '';
+  private proxyAddressOf: (meant?: string) => string = () => '';
+  private proxy: Intermediary | undefined;
+  private through: Through | undefined;
   private release = '';
-  private partition: NetworkHandle | undefined;
-  private readonly started = new Set<string>();
+  private readonly links: Links;
   private readonly endpoints = new Map<string, Endpoint>();
   private readonly streams = new Map<number, WatchStream>();
   private readonly values = new Map<string, {readonly variable: Variable; readonly value: string}>();
@@ -119,6 +129,7 @@ class Player {
     this.isReference = isReference;
     this.specOf = specOf;
     this.host = port.host('test');
+    this.links = new Links(port);
   }
 
   play(action: Action): Result {
@@ -132,12 +143,18 @@ class Player {
       case 'stop':
         if (this.isRunning(action.member)) port.signal(action.member, action.signal);
         port.runUntil(() => !this.isRunning(action.member), PATIENCE_US);
-        return DONE;
+        return this.isRunning(action.member) ? this.endOfHanging(action) : DONE;
       case 'signal':
         if (this.isRunning(action.member)) port.signal(action.member, action.signal);
         return DONE;
       case 'cut':
-        return this.cut(action);
+        this.links.cut(action.links);
+        return DONE;
+      case 'isolate':
+        this.links.isolate(action.isOn);
+        return action.isOn ? DONE : this.play({do: 'await', member: PROXY});
+      case 'secure':
+      case 'attempt':
       case 'unpack':
       case 'load':
       case 'rounds':
@@ -148,32 +165,43 @@ class Player {
         return DONE;
       case 'is-running':
         return this.exitOf(action.member) ?? DONE;
+      case 'promise':
+        return this.promise(action);
       default:
         return this.asClient((env) => this.ofClient(env, action));
     }
+  }
+
+  private endOfHanging({member, signal}: ActionOf<'stop'>): Result {
+    this.port.signal(member, 'SIGKILL');
+    return {kind: 'broken', error: `${member} still runs ${PATIENCE_US / SECOND_US} s after ${signal}`};
   }
 
   private isRunning(member: string): boolean {
     return ['starting', 'serving'].includes(this.port.stateOf(member).kind);
   }
 
-  /** As the relay of a script does, it closes the connections, so nothing arrives after the partition. */
-  private cut({links}: ActionOf<'cut'>): Result {
-    const {port} = this;
-    const known = links.filter((link) => link.every((member) => this.started.has(member)));
-    this.partition?.lift();
-    for (const [a, b] of known) port.network.resetAll(a, b);
-    this.partition = port.network.cut(known.flatMap(([a, b]) => [[a, b] as const, [b, a] as const]));
-    return DONE;
-  }
-
   private startProxy({through, members}: ActionOf<'start-proxy'>): Result {
     const {port, release} = this;
     const first = must(members[0], 'a cluster has a member');
     const proxy = port.guests && new Intermediary(port, {through, members, release});
-    this.proxyAddress = proxy?.addressOf(first) ?? clientAddress(first);
+    this.proxyAddressOf = (meant = first) => proxy?.addressOf(meant) ?? clientAddress(meant);
+    [this.proxy, this.through, this.links.proxy] = [proxy, through, proxy?.name];
     port.runUntil(() => proxy?.hasServed !== false, PATIENCE_US);
+    // As in the Go test, the client has then connected.
+    if (through.program === 'clientv3') this.play({do: 'await', member: PROXY});
     return DONE;
+  }
+
+  private promise({rule}: ActionOf<'promise'>): Result {
+    const {port, proxy} = this;
+    this.links.isolate(false);
+    proxy?.heal();
+    const phases = proxy?.finish();
+    for (let next = phases?.next(); next?.done === false; next = phases?.next(true))
+      port.passTime(Math.max(1, next.value.untilUs - port.nowUs()));
+    const broken = port.recorder.reported.find((one) => one.rule === rule);
+    return broken === undefined ? DONE : {kind: 'broken', error: broken.message};
   }
 
   private exitOf(member: string): Result | undefined {
@@ -190,7 +218,7 @@ class Player {
     const {port} = this;
     this.release ||= starts[0]?.spec.release ?? '';
     for (const {member, spec} of starts) if (!this.isRunning(member)) port.start(member, this.specOf(spec));
-    for (const {member} of starts) this.started.add(member);
+    for (const {member} of starts) this.links.members.add(member);
     port.runUntil(() => starts.every(({member}) => port.stateOf(member).kind !== 'starting'), PATIENCE_US);
     return starts.flatMap(({member}) => this.exitOf(member) ?? [])[0] ?? DONE;
   }
@@ -206,7 +234,9 @@ class Player {
 
   private *ofClient(
     env: Env,
-    action: ActionOf<'identify' | 'lead' | 'await' | 'call' | 'http' | 'watch' | 'events' | 'close'>,
+    action: ActionOf<
+      'identify' | 'lead' | 'await' | 'call' | 'burst' | 'http' | 'connect' | 'watch' | 'events' | 'close'
+    >,
   ) {
     switch (action.do) {
       case 'identify':
@@ -222,6 +252,10 @@ class Player {
         return yield* this.call(env, action);
       case 'http':
         return yield* this.http(env, action);
+      case 'burst':
+        return yield* this.burst(env, action);
+      case 'connect':
+        return yield* this.sendBytes(env, action);
       case 'watch':
         return yield* this.watch(env, action);
       default:
@@ -249,20 +283,32 @@ class Player {
     return answer.kind === 'answered' ? {kind: 'ok', facts: this.take(rpc, answer.response, binds)} : answer;
   }
 
+  private *burst(env: Env, action: ActionOf<'burst'>): Fiber<Result> {
+    const {count, counted, request, timeoutUs} = action;
+    yield* this.connect(env, action);
+    if (action.losesResponse === true) this.links.loseResponses();
+    const clients = Array.from({length: count}, (_, turn) => {
+      const own = counted === undefined ? {} : {[counted]: `${BigInt(textOf(request[counted])) + BigInt(turn)}`};
+      return env.spawn('burst', this.ask(env, {...action, request: {...request, ...own}}, timeoutUs));
+    });
+    for (const {ended} of clients) yield* until(ended);
+    return DONE;
+  }
+
   /** Binds the variable, and returns the facts. */
   private take(rpc: string, response: Fields, binds: Binding | undefined): Fact[] {
     if (binds !== undefined)
       this.values.set(binds.variable.name, {...binds, value: textOf(valueAt(response, binds.path))});
     const named = (value: Plain): Plain =>
-      [...this.values.values()].find((one) => one.value === value)?.variable ?? value;
-    return factsOf(rpc, response, named);
+      [...this.values.values()].find((one) => one.value === value && one.variable.$ !== 'revision')?.variable ?? value;
+    return factsThrough(this.through, factsOf(rpc, response, named));
   }
 
   private *http(env: Env, action: ActionOf<'http'>): Fiber<Result> {
-    const {member, method, path: target, gatewayRpc, binds} = action;
+    const {method, path: target, gatewayRpc, binds} = action;
     const headers = Object.fromEntries(Object.entries(action.headers).map(([name, text]) => [name, this.filled(text)]));
     // A connection has either HTTP/1 or gRPC, and curl makes a new one for each request.
-    const endpoint = yield* this.dial(env, member);
+    const endpoint = yield* this.dial(env, this.addressOf(action));
     const stream =
       endpoint.state === 'ready' && endpoint.openHttp({method, target, headers, body: this.filled(action.body)});
     const parts = stream ? yield* wholeStream(env, stream) : NO_ANSWER;
@@ -283,6 +329,18 @@ class Player {
     return {kind: isUnavailable ? 'unavailable' : 'rejected', error, httpStatus};
   }
 
+  /** The model takes no such connections, and nothing is expected of them. */
+  private *sendBytes(env: Env, {member, listener, sends, then}: ActionOf<'connect'>): Fiber<Result> {
+    const call: CallOf<'connect'> = {op: 'connect', listener, sends: [...sends], then};
+    const status = namesIdentity(call) ? yield* this.ask(env, {member, rpc: 'Maintenance/Status', request: {}}) : DONE;
+    const response = status.kind === 'answered' ? status.response : {};
+    const id = (field: string): string => BigInt(textOf(valueAt(response, ['header', field]))).toString(16);
+    const identities = {cluster: id('cluster_id'), member: id('member_id'), version: textOf(response['version'])};
+    const scene = {port: this.port, requestBytesMax: Number.POSITIVE_INFINITY, tunnel: undefined};
+    yield* new RudeConnections(scene).connect(env, call, member, {...identities, url: peerUrlNamed(member)});
+    return DONE;
+  }
+
   private filled(template: Template): string {
     const texts = template.map((part) => {
       if (typeof part === 'string') return part;
@@ -299,7 +357,7 @@ class Player {
   private *watch(env: Env, action: ActionOf<'watch'>): Fiber<Result> {
     const {request, metadata} = this.prepare(action);
     const stream =
-      this.streams.get(action.stream)?.stream ?? (yield* this.connect(env, action.member))?.openStream(WATCH, metadata);
+      this.streams.get(action.stream)?.stream ?? (yield* this.connect(env, action))?.openStream(WATCH, metadata);
     if (stream === undefined) return NO_ANSWER;
     const open = this.streams.getOrInsertComputed(action.stream, () => ({stream, responses: []}));
     const createdCount = (): number => received(open).filter(({created}) => created === true).length;
@@ -318,7 +376,7 @@ class Player {
       return DONE;
     }
     yield* sleepUs(env.clock, EVENTS_US);
-    return {kind: 'ok', facts: [eventsFact(received(open))]};
+    return {kind: 'ok', facts: [eventsFact(received(open), action.hasHeaders)]};
   }
 
   private *repeat(env: Env, request: Request, isFinal: (answer: Answer) => boolean): Fiber<Answer> {
@@ -330,10 +388,10 @@ class Player {
     }
   }
 
-  private *ask(env: Env, given: Request): Fiber<Answer> {
+  private *ask(env: Env, given: Request, timeoutUs = CALL_US): Fiber<Answer> {
     const {method, request, metadata} = this.prepare(given);
-    const late = after(env.clock, CALL_US);
-    const endpoint = yield* this.connect(env, given.member);
+    const late = after(env.clock, timeoutUs);
+    const endpoint = yield* this.connect(env, given);
     if (RPCS[method].kind !== 'unary') {
       const stream = endpoint?.openStream(method, metadata);
       if (stream?.send(request) !== true) return NO_ANSWER;
@@ -363,18 +421,23 @@ class Player {
     return NO_ANSWER;
   }
 
-  private *connect(env: Env, member: string): Fiber<Endpoint | undefined> {
-    const known = this.endpoints.get(member);
+  private addressOf({member, meant}: Receiver): string {
+    return member === PROXY ? this.proxyAddressOf(meant) : clientAddress(member);
+  }
+
+  private *connect(env: Env, receiver: Receiver): Fiber<Endpoint | undefined> {
+    const address = this.addressOf(receiver);
+    const known = this.endpoints.get(address);
     if (known?.state === 'ready') return known;
     known?.close();
-    const endpoint = yield* this.dial(env, member);
-    this.endpoints.set(member, endpoint);
+    const endpoint = yield* this.dial(env, address);
+    this.endpoints.set(address, endpoint);
     return endpoint.state === 'ready' ? endpoint : undefined;
   }
 
-  private *dial(env: Env, member: string): Fiber<Endpoint> {
+  private *dial(env: Env, address: string): Fiber<Endpoint> {
     const changed = new Signal();
-    const endpoint = new Endpoint(env, member === PROXY ? this.proxyAddress : clientAddress(member), changed);
+    const endpoint = new Endpoint(env, address, changed);
     env.spawn('connection', endpoint.run());
     const dialled = condition(changed, () => endpoint.state !== 'connecting');
     yield* select(env, {dialled, late: after(env.clock, CALL_US)});

@@ -2,20 +2,27 @@
 // members and their files, which a test cannot do.
 
 import {textOf} from '../../cluster/protocol/generator/bindings.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import {type Action, type ActionOf, PROXY, type Request, type Start, type Variable} from '../script/script.ts';
+import {PROMISES} from './go-client-helpers.ts';
+import {isAboutHeaders} from './watch-complaints.ts';
 
 const EVERY_KEY = {key: '\0', range_end: '\0'};
+/** Above the ids that runs give their leases. */
+const FIRST_LEASE = 900_000;
 const SET_PASSWORDS: readonly string[] = ['Auth/UserAdd', 'Auth/UserChangePassword'];
 
 const asProbe = (action: Action): Action => ({...action, isProbe: true});
 
 /** Each stream is read before it ends. At the end each member is asked, and again after all were killed and restarted. */
-export function withProbes(actions: readonly Action[]): Action[] {
+export function withProbes(actions: readonly Action[], finding: Finding): Action[] {
+  const {rule} = finding;
+  const headers = isAboutHeaders(rule) && {hasHeaders: true as const};
   const streams = new Map<number, string>();
   const running = new Map<string, Start>();
   const read = (isEnding: (stream: number, member: string) => boolean): Action[] =>
     [...streams].flatMap(([stream, member]) =>
-      isEnding(stream, member) && streams.delete(stream) ? [asProbe({do: 'events', stream})] : [],
+      isEnding(stream, member) && streams.delete(stream) ? [asProbe({do: 'events', stream, ...headers})] : [],
     );
   const own = actions.flatMap((action) => {
     if (action.do === 'watch') streams.set(action.stream, action.member);
@@ -26,28 +33,34 @@ export function withProbes(actions: readonly Action[]): Action[] {
     return [...read((_, member) => member === action.member), action];
   });
   const members = [...running.keys()];
+  if (rule === 'shutdown-hangs')
+    return [...own, ...members.map((member) => ({do: 'stop', member, signal: 'SIGTERM'}) as const)];
   const calls = actions.filter((action) => action.do === 'call');
   const restart: Action[] = [
     ...members.map((member) => ({do: 'stop', member, signal: 'SIGKILL'}) as const),
     {do: 'start', starts: [...running.values()]},
   ];
   let stream = Math.max(0, ...actions.map((action) => (action.do === 'watch' ? action.stream : 0)));
-  const states = (): Action[] => members.flatMap((member) => stateOf(member, calls, ++stream));
+  const states = (): Action[] => members.flatMap((member) => stateOf(member, calls, ++stream, finding));
   const healing: Action[] = actions.some((action) => action.do === 'cut') ? [{do: 'cut', links: []}] : [];
   const probes = [...healing, ...states(), ...restart, ...states()];
   // The state of the members says nothing about a proxy.
   const hasProxy = actions.some((action) => action.do === 'start-proxy');
-  const ofProxy = [{do: 'is-running', member: PROXY} as const];
+  const isIsolated = actions.findLast((action) => action.do === 'isolate')?.isOn === true;
+  const ofProxy: Action[] = [
+    ...(isIsolated ? [{do: 'isolate', isOn: false} as const] : []),
+    {do: 'is-running', member: PROXY},
+  ];
   return [
     ...own,
     ...(hasProxy ? ofProxy.map(asProbe) : []),
-    ...read(() => true),
+    ...(rule in PROMISES ? [{do: 'promise', rule} as const] : read(() => true)),
     ...(hasProxy ? [] : probes.map(asProbe)),
   ];
 }
 
 /** `stream`: a number that no other probe has. */
-function stateOf(member: string, calls: readonly ActionOf<'call'>[], stream: number): Action[] {
+function stateOf(member: string, calls: readonly ActionOf<'call'>[], stream: number, {rpc: failed}: Finding): Action[] {
   const leases = calls.flatMap(({rpc, request, binds}) =>
     rpc === 'Lease/LeaseGrant' ? (binds?.variable ?? request['ID'] ?? []) : [],
   );
@@ -64,6 +77,7 @@ function stateOf(member: string, calls: readonly ActionOf<'call'>[], stream: num
     {do: 'is-running', member},
     {do: 'await', member},
     ...(password === undefined ? [] : [{...login, binds: {variable, path: ['token']}}]),
+    ...(failed === 'Lock/Lock' ? handingOver(member, token, stream) : []),
     ask('KV/Range', EVERY_KEY),
     ask('Cluster/MemberList', {}),
     ask('Lease/LeaseLeases', {}),
@@ -72,6 +86,16 @@ function stateOf(member: string, calls: readonly ActionOf<'call'>[], stream: num
     {...ask('Watch/Watch', {create_request: history}), do: 'watch', stream},
     {do: 'events', stream},
   ];
+}
+
+/** The second caller waits until the lease of the first has ended. */
+function handingOver(member: string, token: Variable | undefined, number: number): Action[] {
+  const leases = ['2', '600'].map((TTL, at) => ({TTL, ID: `${FIRST_LEASE + 2 * number + at}`}));
+  const call = (rpc: string, request: Request['request']): Action => ({do: 'call', member, rpc, request, token});
+  return leases.flatMap((lease) => [
+    call('Lease/LeaseGrant', lease),
+    call('Lock/Lock', {name: `handed-over${number}`, lease: lease.ID}),
+  ]);
 }
 
 /** Undefined: authentication is off at the end. */

@@ -2,25 +2,51 @@
 // on real servers.
 
 import {namedFileWith} from '../../cluster/engines/binary/build-file.ts';
+import {checkoutOf} from '../../cluster/engines/binary/driver/etcd-checkout.ts';
 import {type Build, nameOfBuild} from '../../history/overrides.ts';
 import type {Confirmation} from '../../reports/confirmation.ts';
 import type {BugReport} from './bug-report.ts';
 import {confirm, type Server, type TimeLimit} from './confirm.ts';
+import {MAIN_FILE} from './go-package.ts';
 import {markdownReport} from './markdown.ts';
-import {SCRIPT_FILE} from './shell-script.ts';
+import {SCRIPT_FILE} from './script-file.ts';
+import {PATCH_FILE} from './stall-patch.ts';
 
 export const REPORT_FILE = 'bug-report.md';
 /** For all runs of one script together. */
 export const CONFIRM_SECONDS = 180;
+/** The rest is needed to build etcd. */
+const SHARE_WITHOUT_STALL = 1 / 3;
 
 /** Undefined: the user has not named its file, so a record must not make etcdsim execute it. */
 function serverOf(build: Build): Server | undefined {
   const file = namedFileWith(build.sha256, build.file);
-  return file === undefined ? undefined : {name: nameOfBuild(build), file};
+  return file === undefined ? undefined : {name: nameOfBuild(build), file, checkout: checkoutOf(file)};
 }
 
-/** `baseline`: a build that is known to lack the bug. */
-export async function confirmationOf(
+export interface TriedReport {
+  readonly report: BugReport;
+  readonly confirmation: Confirmation;
+}
+
+const hasShown = (confirmation: Confirmation): boolean =>
+  'failing' in confirmation && confirmation.failing.shownCount > 0;
+
+/** The form of the report whose script shows the failure, or else the plain one. `baseline`: a build that is known to lack the bug. */
+export async function tried(report: BugReport, baseline: Build | undefined, limit: TimeLimit): Promise<TriedReport> {
+  const {withStall} = report;
+  const untilMs = performance.now() + limit.seconds * 1000;
+  const seconds = limit.seconds * (withStall === undefined ? 1 : SHARE_WITHOUT_STALL);
+  const plain = {report, confirmation: await confirmationOf(report, baseline, {...limit, seconds})};
+  if (withStall === undefined || hasShown(plain.confirmation)) return plain;
+  const confirmation = await confirmationOf(withStall, baseline, {
+    ...limit,
+    seconds: (untilMs - performance.now()) / 1000,
+  });
+  return hasShown(confirmation) ? {report: withStall, confirmation} : plain;
+}
+
+async function confirmationOf(
   {script}: BugReport,
   baseline: Build | undefined,
   limit: TimeLimit,
@@ -33,19 +59,23 @@ export async function confirmationOf(
   if (failing === undefined || missing !== undefined)
     return {untried: `the file of etcd ${nameOfBuild(missing ?? etcd)} is not at hand`};
   const others = Object.fromEntries(Object.entries(older).map(([name, build]) => [name, serverOf(build)?.file ?? '']));
-  return confirm(
-    {script: script.text, isHeavy: script.isHeavy, failing, baseline: baseline && serverOf(baseline), others},
-    limit,
-  );
+  if (script.source !== undefined && failing.checkout === undefined)
+    return {untried: `the script needs etcd's source, and etcd ${failing.name} lies in no checkout`};
+  const good = baseline && serverOf(baseline);
+  const checkout = script.source === 'own' ? good?.checkout : failing.checkout;
+  const {text, isHeavy} = script;
+  const compiles = script.source !== undefined;
+  return confirm({script: text, isHeavy, compiles, failing, baseline: good && {...good, checkout}, others}, limit);
 }
 
 /** By name. `known`: a sentence for each known bug that it may be. */
 export const filesOf = (
-  {parts, script, test}: BugReport,
-  confirmation: Confirmation,
+  {report: {parts, script, test, patch}, confirmation}: TriedReport,
   known: readonly string[] = [],
 ): Record<string, string> => ({
   [REPORT_FILE]: markdownReport(parts, confirmation, known),
   ...(script && {[SCRIPT_FILE]: script.text}),
   ...(test && {[test.file]: test.text}),
+  ...(test?.main !== undefined && {[MAIN_FILE]: test.main}),
+  ...(patch !== undefined && {[PATCH_FILE]: patch}),
 });

@@ -66,6 +66,6 @@ export const HOLDS_FUNCTION = `holds() { # is the condition true of the last res
 /** What that function prints. The events of several watches have no order. */
 export function printedEvents({value}: Fact, isSorted: boolean): string[] {
   const lines = [value].flat().map((line) => `${line}`.replace(/^watch -?\d+: /, '').replaceAll(/[^ -~]+/g, '?'));
-  const shown = lines.filter((line) => line !== 'created');
+  const shown = lines.filter((line) => !line.startsWith('created'));
   return isSorted ? shown.toSorted() : shown;
 }

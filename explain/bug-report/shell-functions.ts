@@ -4,6 +4,7 @@
 import {SECOND_US} from '../../base/time-units.ts';
 import {type ActionOf, PATIENCE_US} from '../script/script.ts';
 import {CRASH_BEGINS} from './crash-sign.ts';
+import {dependsOnTiming, type FailingScript} from './failing-script.ts';
 import {EVENTS_FUNCTION, HOLDS_FUNCTION} from './shell-checks.ts';
 import {textWord} from './shell-words.ts';
 
@@ -13,6 +14,13 @@ const TRIES = PATIENCE_US / SECOND_US / PAUSE_SECONDS;
 const TRIES_FOR_EVENTS = 40;
 /** The exit code of an attempt that has shown the failure. bash itself exits with 1 for some mistakes. */
 const SHOWS = 10;
+
+/** Real time has races that no simulated run has shown, so even steps that always fail there get several attempts. */
+const ATTEMPTS = 3;
+const ATTEMPTS_FOR_RACE = 20;
+
+/** A busy machine can cause these errors. */
+export const TIMEOUT_WORDS = 'timed out|deadline ?exceeded|no leader|leader changed';
 
 /** Where a member listens for peers if a relay has its own port, as an offset. */
 const BEHIND_RELAY = 100;
@@ -127,7 +135,8 @@ const FUNCTIONS: readonly (readonly [name: string, code: string])[] = [
   ['crashed', CRASHED],
   ['load', LOAD],
   ['http', HTTP],
-  ['stop', 'stop() { kill -"$2" "$(cat "$1.pid")"; wait "$(cat "$1.pid")"; } 2>/dev/null'],
+  ['stop', 'stop() { kill -"$2" "$(cat "$1.pid")"; retry has_ended "$1" || cannot; } 2>/dev/null'],
+  ['has_ended', 'has_ended() { ! runs "$1"; }'],
   ['survives', 'survives() { sleep 1; retry serves_or_exited "$1"; alive "$1"; }'],
   [
     'serves_or_exited',
@@ -142,10 +151,7 @@ const FUNCTIONS: readonly (readonly [name: string, code: string])[] = [
   ['events', EVENTS_FUNCTION],
   ['holds', HOLDS_FUNCTION],
   ['healthy', 'healthy() { curl -sf --max-time 5 -o /dev/null "$(client "$1")/health?exclude=NOSPACE"; }'],
-  [
-    'timed_out',
-    "timed_out() { grep -Eqi 'timed out|deadline ?exceeded|no leader|leader changed|^curl: \\((7|52|56)\\)' response; }",
-  ],
+  ['timed_out', `timed_out() { grep -Eqi '${TIMEOUT_WORDS}|^curl: \\((7|52|56)\\)' response; }`],
   ['retry', RETRY],
   ['ctl', `ctl() { etcdctl --endpoints "$(client "$1")" "\${@:2}"; }`],
   ['post', POST],
@@ -178,8 +184,15 @@ export function unpackFunction({member, files}: ActionOf<'unpack'>): string {
   ].join('\n');
 }
 
+function attemptCountOf(script: FailingScript): number {
+  const hasRounds = script.actions.some((action) => action.do === 'rounds' && action.count > 1);
+  return hasRounds || !dependsOnTiming(script) ? ATTEMPTS : ATTEMPTS_FOR_RACE;
+}
+
 /** Calls `steps` on a new cluster, until the failure shows. The ports are below those that Linux gives to clients. */
-export const attemptsOf = (count: number): string => `attempts=\${ATTEMPTS:-${count}} passed=0 behind_relay=0
+export const attemptsOf = (
+  script: FailingScript,
+): string => `attempts=\${ATTEMPTS:-${attemptCountOf(script)}} passed=0 behind_relay=0
 for attempt in $(seq "$attempts"); do
   folder=$(mktemp -d) || exit 2
   port=$((21000 + RANDOM % 11000))

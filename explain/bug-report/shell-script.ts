@@ -6,7 +6,6 @@ import {SECOND_US} from '../../base/time-units.ts';
 import {argumentsOf} from '../../cluster/engines/binary/real-flags.ts';
 import {textOf} from '../../cluster/protocol/generator/bindings.ts';
 import type {VirtualEngine} from '../../history/engine.ts';
-import {listed} from '../../reports/format.ts';
 import {gatewayPath} from '../script/gateway-paths.ts';
 import {
   type Action,
@@ -18,33 +17,33 @@ import {
   MOVED,
   PROXY,
   type Request,
-  rpcOf,
   variablesIn,
   variablesUsedBy,
 } from '../script/script.ts';
 import {type EtcdctlCommand, etcdctlCommand, interactiveLine} from './etcdctl.ts';
-import {dependsOnTiming, type FailingScript} from './failing-script.ts';
+import {demandedAt, type FailingScript} from './failing-script.ts';
 import {gatewayBody, templateWord} from './gateway.ts';
 import {initialClusterOf, machinesOf, memberFlags, programsOf} from './member-flags.ts';
 import {printedEvents, responseCheck} from './shell-checks.ts';
 import {attemptsOf, functionsFor, unpackFunction} from './shell-functions.ts';
 import {textWord} from './shell-words.ts';
 
-/** Real time has races that no simulated run has shown, so even steps that always fail there get several attempts. */
-const ATTEMPTS = 3;
-const ATTEMPTS_FOR_RACE = 20;
 /** For these, etcdctl prints JSON with the fields of the gateway. */
 const PRINTED_ALIKE: readonly string[] = ['KV/Range', 'KV/RangeStream', 'KV/Put', 'KV/DeleteRange'];
-
-export const SCRIPT_FILE = 'reproduce.sh';
 
 export interface ShellScript {
   /** The lines that are this failure's own, for people. */
   readonly steps: readonly string[];
-  /** All that is needed to execute them. */
-  readonly text: string;
-  /** What it needs on the PATH. */
+  /** Those are the lines of the Go test, which the script runs. */
+  readonly isOfTest?: true;
+  /** Of the function `steps`, and of all that it calls. */
+  readonly definitions: readonly string[];
+  /** What those need on the PATH. */
   readonly programs: readonly string[];
+  /** What it does in a checkout of etcd first. */
+  readonly compilation: readonly string[];
+  /** The code that calls `steps`, and exits. */
+  readonly attempts: string;
 }
 
 /** Undefined: etcdctl and curl print the same for the wrong result as for the right one. */
@@ -79,42 +78,18 @@ export function shellScript(script: FailingScript, engine: VirtualEngine): Shell
     [body, ...functions].some((code) => code.includes(`${tool} `)),
   );
   const programs = [...programsOf(actions).values(), ...tools];
-  const hasRounds = actions.some((action) => action.do === 'rounds' && action.count > 1);
-  const isSteady = hasRounds || !dependsOnTiming(script);
-  const text = [
+  const definitions = [
     `steps() {\n${body}\n}`,
     '',
     `client() { case $1 in ${cases(0, false).join(' ')} esac; }`,
     `peer() { case $1 in ${cases(1, true).join(' ')} esac; }`,
     ...functions,
     ...actions.flatMap((action) => (action.do === 'unpack' ? [unpackFunction(action)] : [])),
-    '',
-    `hash ${programs.join(' ')} || exit 2`,
-    // Newer releases warn about the variable.
-    `export no_proxy='*'${
-      programsOf(actions)
-        .keys()
-        .some((release) => release.startsWith('3.3.'))
-        ? ' ETCDCTL_API=3'
-        : ''
-    }`,
-    attemptsOf(isSteady ? ATTEMPTS : ATTEMPTS_FOR_RACE),
-  ].join('\n');
-  return {steps, text, programs};
-}
-
-/** `comment`: lines of plain text, of which the first ends a sentence. */
-export function scriptFile({text, programs}: ShellScript, [what, ...more]: readonly string[]): string {
-  const lines = [
-    `etcdsim has written this script for ${what}`,
-    ...more,
-    '',
-    `It needs ${listed(programs)} on the PATH, and listens on loopback.`,
-    'It exits with 1 if the failure shows, with 0 if it does not, and with 2 if it could not try.',
-    'ATTEMPTS is the number of new clusters on which it tries the steps.',
   ];
-  const comments = lines.map((line) => `# ${line.replaceAll(/\p{Cc}/gu, ' ')}`.trimEnd());
-  return ['#!/usr/bin/env bash', ...comments, '', text, ''].join('\n');
+  // Newer releases warn about the variable.
+  const needsApi = [...programsOf(actions).keys()].some((release) => release.startsWith('3.3.'));
+  const attempts = `export no_proxy='*'${needsApi ? ' ETCDCTL_API=3' : ''}\n${attemptsOf(script)}`;
+  return {steps, definitions, programs, compilation: [], attempts};
 }
 
 /** `fed` gives the JSON of the gateway to a command. */
@@ -183,6 +158,7 @@ class ShellWriter {
     );
     const verdict = sign === undefined ? 'shows' : `{ crashed ${textWord(sign)} >/dev/null && shows; cannot; }`;
     if (got.kind === 'exited') return members.map((member) => `survives ${member} || ${verdict}`);
+    if (last.do === 'stop') return [`retry has_ended ${last.member} || shows`];
     if (last.do === 'http') return this.checkOfPage();
     const excuse =
       last.do === 'call' && got.kind !== 'unavailable' ? ['[ "$status" != 0 ] && timed_out && cannot'] : [];
@@ -218,20 +194,25 @@ class ShellWriter {
 
   linesOf(action: Action, at: number): string[] {
     const isLast = at === this.actions.length - 1;
-    // The verdict means nothing after a step that has failed here, but never on correct members.
-    // The request that ends a member can fail with it.
-    const isFatal = this.script.got.kind === 'exited' && at === this.actions.findLastIndex(rpcOf);
-    const correct = isFatal ? undefined : this.script.correct[at];
+    const correct = demandedAt(this.script, at);
     const isInRounds = this.actions.slice(0, at).some((one) => one.do === 'rounds');
     const isBinding = 'binds' in action && action.binds !== undefined && !isInRounds;
     const orStop = correct?.kind === 'ok' || isBinding ? ' || cannot' : '';
     switch (action.do) {
       case 'start':
         return this.start(action, isLast);
+      case 'burst':
+      case 'isolate':
+      case 'connect':
+      case 'secure':
+      case 'attempt':
+        this.isInexpressible = true;
+        return [];
       case 'start-proxy':
+        this.isInexpressible ||= action.through.program === 'clientv3';
         return startOfProxy(action);
       case 'stop':
-        return [`stop ${action.member} ${action.signal.slice('SIG'.length)}`];
+        return [`${isLast ? 'signal' : 'stop'} ${action.member} ${action.signal.slice('SIG'.length)}`];
       case 'signal':
         return [`signal ${action.member} ${action.signal.slice('SIG'.length)}`];
       case 'cut':
@@ -282,6 +263,7 @@ class ShellWriter {
       case 'close':
         return [`kill $(cat watch${action.stream}.pids)`];
       case 'is-running':
+      case 'promise':
       case 'no-crash':
         return [];
     }
@@ -371,7 +353,8 @@ class ShellWriter {
     // Only the gateway writes every response in the same way, with the names of the API.
     const {expected} = this.script;
     const isExamined = Object.is(action, this.last) && expected.kind === 'ok' && expected.facts.length > 0;
-    if (hasOwnToken || action.requiresLeader === true) return undefined;
+    const bindsRevision = (action as Partial<ActionOf<'call'>>).binds?.variable.$ === 'revision';
+    if (hasOwnToken || bindsRevision || action.requiresLeader === true) return undefined;
     const command = etcdctlCommand(action.rpc, action.request);
     // A process for each request is too slow for a race.
     const prefersGateway = isExamined || this.actions.some((one) => one.do === 'load' && Object.is(one, action));

@@ -5,7 +5,10 @@ import {checkNamed} from '../../history/findings/checks.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {type Action, rpcOf} from '../script/script.ts';
 import {type Fact, pathText} from './facts.ts';
+import {PROMISES} from './go-client-helpers.ts';
+import {isRepeatedWrite} from './lost-response.ts';
 import type {Result} from './play-script.ts';
+import {isAboutWatches, showsRule} from './watch-complaints.ts';
 
 /** More would bury what is wrong. */
 const FACTS_MAX = 12;
@@ -46,14 +49,20 @@ export interface Trial {
  */
 export function firstWrongResult({actions, correct, results}: Trial, finding: Finding): WrongResult | undefined {
   const isOutage = checkNamed(finding.check).harm === 'outage';
-  let isInStep = true;
+  let [isInStep, isIsolated] = [true, false];
   for (const [index, got] of results.entries()) {
     const [action, right] = [actions[index], correct[index]];
+    if (action?.do === 'isolate') isIsolated = action.isOn;
+    // An isolated proxy owes nothing.
+    if (isIsolated && got.kind !== 'exited') {
+      isInStep &&= got.kind !== 'unavailable';
+      continue;
+    }
     if (action === undefined || (right?.kind !== 'ok' && right?.kind !== 'rejected')) continue;
-    const isDown = got.kind === 'exited' || (got.kind === 'unavailable' && isOutage);
+    const isDown = got.kind === 'exited' || got.kind === 'broken' || (got.kind === 'unavailable' && isOutage);
     isInStep &&= got.kind !== 'unavailable';
     const expected = (isDown || isInStep) && got.kind !== 'skipped' ? missedIn(got, right) : undefined;
-    if (expected !== undefined && canBe(finding, action, got)) return {index, got, expected};
+    if (expected !== undefined && canBe(finding, action, {expected, got})) return {index, got, expected};
   }
   return undefined;
 }
@@ -67,9 +76,25 @@ function missedIn(got: Result, right: Result): Result | undefined {
   return facts.length === 0 ? undefined : {kind: 'ok', facts};
 }
 
+const linesIn = (result: Result): string[] =>
+  result.kind === 'ok' ? result.facts.flatMap(({value}) => [value].flat().map(String)) : [];
+
+const hasHigherVersion = (expected: Result, got: Result): boolean =>
+  expected.kind === 'ok' &&
+  expected.facts.some(
+    (fact) => fact.path.at(-1) === 'version' && Number(factLike(got, fact)?.value) > Number(fact.value),
+  );
+
 /** A build can differ from the model in more than one way, and the script must show this finding and no other. */
-function canBe({check, error, rpc}: Finding, action: Action, got: Result): boolean {
+function canBe(finding: Finding, action: Action, {expected, got}: Omit<WrongResult, 'index'>): boolean {
+  const {check, rule, error, rpc} = finding;
+  if (rule in PROMISES || rule === 'shutdown-hangs' || got.kind === 'broken')
+    return got.kind === 'broken' && (action.do === 'stop') === (rule === 'shutdown-hangs');
   if (checkNamed(check).harm === 'exit') return got.kind === 'exited';
+  if (isRepeatedWrite(finding)) return action.isProbe === true && hasHigherVersion(expected, got);
+  if (check === 'hangs') return got.kind === 'unavailable' && rpcOf(action) === rpc;
+  if (isAboutWatches(rule) || action.do === 'events')
+    return action.do === 'events' && showsRule(rule, linesIn(expected), linesIn(got));
   if (got.kind === 'rejected' && error !== undefined) return got.error.includes(error) || error.includes(got.error);
   return rpc === undefined || action.isProbe === true || [rpc, undefined].includes(rpcOf(action));
 }

@@ -2,6 +2,7 @@
 
 import {directionsOf} from '../../cluster/control/faults/partitions.ts';
 import type {RunRecord} from '../../history/run-record.ts';
+import {isIntermediary} from '../../history/through.ts';
 import type {FaultEvent} from '../../history/timeline.ts';
 import type {Action, Link} from './script.ts';
 
@@ -10,7 +11,10 @@ type Shape = Parameters<typeof directionsOf>[0]['shape'];
 /** To a member, each of them looks like a partition. */
 const CUTTING: readonly string[] = ['partition', 'clog'];
 
-export const isScriptable = (fault: string): boolean => fault === 'pause' || CUTTING.includes(fault);
+/** After each of them, a client or proxy has to connect again, and to resume its watches. */
+const ISOLATING: readonly string[] = ['compact', 'cut-connections', 'refuse-streams', 'silence-member'];
+
+export const isScriptable = (fault: string): boolean => ['pause', ...CUTTING, ...ISOLATING].includes(fault);
 
 /** A relay of connections cannot cut only one direction, so it cuts both. */
 function linksOf({partition, members: targets}: FaultEvent, members: readonly string[]): Link[] {
@@ -18,8 +22,27 @@ function linksOf({partition, members: targets}: FaultEvent, members: readonly st
   return directionsOf({shape, clientsToo: false}, targets, members, []).map(([a, b]) => (a < b ? [a, b] : [b, a]));
 }
 
-export function faultActions({timeline, members}: RunRecord): {readonly atUs: number; readonly action: Action}[] {
-  const faults = timeline.filter((event) => event.kind === 'fault');
+interface TimedAction {
+  readonly atUs: number;
+  readonly action: Action;
+}
+
+const isOfIntermediary = ({members}: FaultEvent): boolean => members.some(isIntermediary);
+
+/** For a script that has the client or proxy of the run. */
+export function isolations({timeline}: RunRecord): TimedAction[] {
+  const faults = timeline
+    .filter((event) => event.kind === 'fault')
+    .filter((one) => ISOLATING.includes(one.fault) || (CUTTING.includes(one.fault) && isOfIntermediary(one)));
+  const lasts = (us: number): boolean => faults.some(({atUs, untilUs = atUs}) => atUs <= us && us < untilUs);
+  return faults.flatMap(({atUs, untilUs = atUs}): TimedAction[] => [
+    {atUs, action: {do: 'isolate', isOn: true}},
+    ...(lasts(untilUs) ? [] : [{atUs: untilUs, action: {do: 'isolate', isOn: false} as const}]),
+  ]);
+}
+
+export function faultActions({timeline, members}: RunRecord): TimedAction[] {
+  const faults = timeline.filter((event) => event.kind === 'fault').filter((one) => !isOfIntermediary(one));
   const signals = faults
     .filter(({fault}) => fault === 'pause')
     .flatMap(({atUs, untilUs, members: paused}) =>

@@ -2,16 +2,20 @@
 // What a cluster chooses, such as the id of a lease, is a variable.
 
 import {canChange} from '../../base/rpcs.ts';
+import type {RawConnection} from '../../cluster/control/members/transcript.ts';
 import type {StartSpec} from '../../cluster/port.ts';
 import {type Fields, fieldsOf} from '../../cluster/protocol/generator/bindings.ts';
 import type {Plain} from '../../cluster/protocol/generator/codec.ts';
+import type {RuleName} from '../../history/findings/rules.ts';
 import type {Through} from '../../history/through.ts';
+import type {Attempt} from '../../history/tls/attempt.ts';
+import type {Authority, Certificate} from '../../history/tls/certificate.ts';
 
 /**
  * It stands in a request in place of a value. `url` is the peer URL of a member, or of a machine without one. All others
  * get their values from an action.
  */
-export type Variable = {readonly $: 'lease' | 'member' | 'token' | 'key' | 'url'; readonly name: string};
+export type Variable = {readonly $: 'lease' | 'member' | 'token' | 'key' | 'revision' | 'url'; readonly name: string};
 
 /** `path`: where the response has the value. */
 export interface Binding {
@@ -21,6 +25,8 @@ export interface Binding {
 
 export interface Request {
   readonly member: string;
+  /** Through the Go client: the member for a method that takes an endpoint. Default: the first. */
+  readonly meant?: string | undefined;
   /** Such as `KV/Put`. */
   readonly rpc: string;
   /** With the names of etcd's .proto files, and without fields that have their default. */
@@ -54,6 +60,13 @@ export interface LeftFile {
   readonly packed: string;
 }
 
+/** What a file of TLS has. Each test makes new keys. */
+export type TlsFile = {readonly path: string} & (
+  | {readonly certificate: Certificate; readonly keyPath: string}
+  | {readonly trusted: readonly Authority[]}
+  | {readonly issuer: Authority; readonly revoked: readonly number[]}
+);
+
 export interface Start {
   readonly member: string;
   readonly spec: StartSpec;
@@ -72,21 +85,55 @@ export type Action = {
   | {readonly do: 'signal'; readonly member: string; readonly signal: 'SIGSTOP' | 'SIGCONT'}
   /** From now on, these links carry nothing, and all others work. */
   | {readonly do: 'cut'; readonly links: readonly Link[]}
+  /** The proxy or client loses its connections to the members, and gets no new ones for so long. */
+  | {readonly do: 'isolate'; readonly isOn: boolean}
   | {readonly do: 'identify'; readonly member: string; readonly variable: Variable}
   /** The member becomes the leader, as it was in the run. */
   | {readonly do: 'lead'; readonly member: string; readonly among: readonly string[]}
   | {readonly do: 'sleep'; readonly us: number}
   /** Waits until the member has a leader and has caught up. */
   | {readonly do: 'await'; readonly member: string}
-  /** `revision`: in the header of its response in the run; absent: it has not succeeded there. */
-  | ({readonly do: 'call'; readonly binds?: Binding | undefined; readonly revision?: number | undefined} & Request)
+  /** `revision`: in the header of its response in the run; absent: it has not succeeded there. `timeoutUs`: after that, its client gave up. */
+  | ({
+      readonly do: 'call';
+      readonly binds?: Binding | undefined;
+      readonly revision?: number | undefined;
+      readonly timeoutUs?: number | undefined;
+    } & Request)
+  /** So many at once, with any results. `counted`: the field that is one higher in each. */
+  | ({
+      readonly do: 'burst';
+      readonly count: number;
+      readonly counted?: string;
+      /** For LOSS_US, the Go client receives nothing from the members. Then its connections break. */
+      readonly losesResponse?: true;
+      readonly timeoutUs: number | undefined;
+    } & Request)
   | ({readonly do: 'http'; readonly binds?: Binding | undefined} & Page)
+  | ({readonly do: 'connect'} & RawConnection)
   /** A message on a stream of watches, which is opened if necessary. */
   | ({readonly do: 'watch'; readonly stream: number} & Request)
-  /** Waits for EVENTS_US, and looks at all that the stream has delivered. */
-  | {readonly do: 'events'; readonly stream: number}
+  /** Waits for EVENTS_US, and looks at all that the stream has delivered. `hasHeaders`: also at the revision of each creation. */
+  | {readonly do: 'events'; readonly stream: number; readonly hasHeaders?: true}
   | {readonly do: 'close'; readonly stream: number}
   | {readonly do: 'is-running'; readonly member: string}
+  /** The Go client gets some time, and must then have kept this promise. */
+  | {readonly do: 'promise'; readonly rule: RuleName}
+  /** The only member gets these files, and these flags at its start. Both have the paths and ports of the run. */
+  | {
+      readonly do: 'secure';
+      readonly member: string;
+      readonly flags: Readonly<Record<string, string>>;
+      readonly files: readonly TlsFile[];
+    }
+  /** `wallMs`: when the run has made it. `isBesideSilent`: another connection to that listener sends nothing. */
+  | {
+      readonly do: 'attempt';
+      readonly attempt: Attempt;
+      readonly wallMs: number;
+      readonly demand: 'an answer' | 'no answer' | 'data' | 'no data' | 'no such path';
+      readonly isBesideSilent: boolean;
+    }
   /** The member gets the files that the run has left. They name simulated peers, which it must not dial. */
   | {readonly do: 'unpack'; readonly member: string; readonly files: readonly LeftFile[]}
   /** For a race: several clients send it over and over, until the script ends. */
@@ -105,6 +152,7 @@ export const PROXY = 'proxy';
 export const CALL_US = 5_000_000;
 export const PATIENCE_US = 15_000_000;
 export const EVENTS_US = 1_000_000;
+export const LOSS_US = 500_000;
 
 export const variableOf = (value: Plain | undefined): Variable | undefined =>
   fieldsOf(value)?.['$'] === undefined ? undefined : (value as Variable);
@@ -119,6 +167,10 @@ export function variablesIn(value: Plain | undefined): Variable[] {
 export const isRepeated = ({rpc, revision}: ActionOf<'call'>): boolean =>
   revision !== undefined && canChange(rpc, 'members');
 
+/** The start of etcd's Go client, if the requests go through it. */
+export const clientIn = (actions: readonly Action[]): ActionOf<'start-proxy'> | undefined =>
+  actions.filter((action) => action.do === 'start-proxy').find(({through}) => through.program === 'clientv3');
+
 export const idOf = (member: string): Variable => ({$: 'member', name: `${member}ID`});
 
 export const rpcOf = (action: Action): string | undefined =>
@@ -132,7 +184,7 @@ export function variablesUsedBy(action: Action): Variable[] {
 
 /** `m1.moved` is another address of m1. */
 export const MOVED = '.moved';
-const PEER_URL = /^http:\/\/([\w.]+):2380$/;
+const PEER_URL = /^https?:\/\/([\w.]+):2380$/;
 
 export const peerUrlNamed = (name: string): string => `http://${name}:2380`;
 export const nameInPeerUrl = (url: string): string | undefined => PEER_URL.exec(url)?.[1];

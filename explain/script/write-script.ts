@@ -4,6 +4,7 @@
 import {onlyReads, rpcNameOf, serviceOf} from '../../base/rpcs.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {
+  RawConnection,
   TranscribedCall,
   TranscribedPage,
   TranscribedStart,
@@ -13,12 +14,12 @@ import type {StartSpec} from '../../cluster/port.ts';
 import type {Fields} from '../../cluster/protocol/generator/bindings.ts';
 import {sharedCodec} from '../../cluster/protocol/generator/codec.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import type {Through} from '../../history/through.ts';
+import {isIntermediary, type Through} from '../../history/through.ts';
 import {ChosenValues} from '../script/chosen-values.ts';
-import {faultActions} from '../script/fault-actions.ts';
+import {faultActions, isolations} from '../script/fault-actions.ts';
 import {gatewayResponse, rpcAt} from '../script/gateway-paths.ts';
 import {plainRequest, plainResponse, valueAt} from '../script/messages.ts';
-import {type Action, idOf, PROXY, type Request} from '../script/script.ts';
+import {type Action, CALL_US, idOf, PROXY, type Request} from '../script/script.ts';
 
 /** The machines from which etcdsim only looks at the cluster, and those from which it also operates it. */
 const OBSERVERS: readonly string[] = ['status', 'end', 'end-of-run', 'final-read'];
@@ -127,7 +128,7 @@ class ScriptWriter {
 
   private stops(): Timed[] {
     return this.record.timeline.flatMap((event) => {
-      if (event.kind !== 'stop' || event.how === 'panic') return [];
+      if (event.kind !== 'stop' || event.how === 'panic' || isIntermediary(event.member)) return [];
       const signal = event.how === 'stop' ? 'SIGTERM' : 'SIGKILL';
       return [this.disturbing(event.atUs, {do: 'stop', member: event.member, signal})];
     });
@@ -141,7 +142,17 @@ class ScriptWriter {
           ? {beginUs: atUs, endUs: atUs, write: () => [action]}
           : this.disturbing(atUs, action),
       ),
+      ...(this.proxy === undefined ? [] : isolations(this.record)).map(({atUs, action}) => ({
+        beginUs: atUs,
+        endUs: atUs,
+        write: () => [action],
+      })),
       ...this.transcript.pages.flatMap((page) => this.page(page)),
+      ...this.transcript.connections.map(({atUs, ...sent}) => ({
+        beginUs: atUs,
+        endUs: atUs,
+        write: () => [{do: 'connect', ...sent, sends: sent.sends.map(withOwnUrl)} as const],
+      })),
     ];
   }
 
@@ -184,13 +195,16 @@ class ScriptWriter {
     return requests.map(({atUs, message}, at) => {
       const response = responses[at];
       const plain = response && plainResponse(method, response.message);
-      return {beginUs: atUs, endUs: response?.atUs ?? atUs, write: () => this.unary(call, message, plain)};
+      return {beginUs: atUs, endUs: response?.atUs ?? atUs, write: () => this.unary(call, message, plain, atUs)};
     });
   }
 
-  private unary(call: TranscribedCall, message: object, response: Fields | undefined): Action[] {
+  private unary(call: TranscribedCall, message: object, response: Fields | undefined, sentUs: number): Action[] {
     const request = this.requestOf(call, message);
-    if (response === undefined) return [{do: 'call', ...request}];
+    const {cancelledUs, failure} = call;
+    const isGivenUp = this.runner === 'shell' && cancelledUs !== undefined && failure === undefined;
+    if (response === undefined)
+      return [{do: 'call', ...request, ...(isGivenUp && {timeoutUs: Math.min(CALL_US, cancelledUs - sentUs)})}];
     const {rpc} = request;
     const {member} = call;
     const binds = this.values.bind(rpc, response);
@@ -221,9 +235,14 @@ class ScriptWriter {
     const member = this.proxy !== undefined && through !== undefined ? PROXY : meant;
     const rpc = rpcNameOf(method);
     const request = this.values.withVariables(rpc, plainRequest(method, message));
-    return {member, rpc, request, token: this.values.tokenFor(token), requiresLeader};
+    const isOfClient = member === PROXY && this.proxy?.program === 'clientv3';
+    return {member, ...(isOfClient && {meant}), rpc, request, token: this.values.tokenFor(token), requiresLeader};
   }
 }
+
+/** A real member would dial a URL that a peer names, so each becomes its own. */
+const withOwnUrl = (part: RawConnection['sends'][number]): typeof part =>
+  typeof part === 'string' ? part.replaceAll(/https?:\/\/[\w.-]+:\d+/g, '{url}') : part;
 
 /** Long pauses mostly wait for a lease to end, which takes up to a second more on a busy computer. */
 function pauseOf(us: number): Action[] {
@@ -234,7 +253,9 @@ function pauseOf(us: number): Action[] {
 
 export function portable({flags, discovery: _discovery, clientUrls: _clientUrls, ...spec}: StartSpec): StartSpec {
   const own = Object.entries(flags).filter(([name]) => !FLAGS_OF_MACHINES.test(name.replace(/^.*:/, '')));
-  return {...spec, flags: Object.fromEntries(own)};
+  // Without those flags, peers have no TLS.
+  const initialCluster = spec.initialCluster.map((one) => ({...one, peerUrl: one.peerUrl.replace(/^https:/, 'http:')}));
+  return {...spec, initialCluster, flags: Object.fromEntries(own)};
 }
 
 /** A start waits until its members serve, which they cannot do alone if they need each other for a quorum. */

@@ -14,6 +14,7 @@ import {HTTP_CHANGES} from '../../../server-core/release/ledger/http.ts';
 import {LEASE_CHANGES} from '../../../server-core/release/ledger/lease.ts';
 import {LISTENER_PORTS} from '../../../server-core/server/listeners.ts';
 import type {Inspection} from '../../../sim/inspection.ts';
+import {SimulatedCluster} from '../../engines/simulated/simulated-cluster.ts';
 import type {ClusterPort} from '../../port.ts';
 import type {Tunnel} from '../tls/tunnel.ts';
 import type {CallOf} from './request-schema.ts';
@@ -134,6 +135,11 @@ export class RudeConnections {
     const connection = yield* this.dial(env, call, member);
     if (connection === undefined) return false;
     port.recorder.event(noteOf(port.nowUs(), member, {kind: 'connection', text: describeConnection(listed)}));
+    if (port instanceof SimulatedCluster) {
+      // Without flags for other listeners, the one for clients serves their paths.
+      const listener = call.listener === 'peer' ? 'peer' : 'client';
+      port.transcript?.connections.push({atUs: port.nowUs(), member, listener, sends: call.sends, then: call.then});
+    }
     this.noteActivity(call, member);
     if (call.then !== 'ignore') env.spawn('rude reader', discard(connection));
     const isLarge = sizeOf(call) > LIMIT_MULTIPLE * this.scene.requestBytesMax;

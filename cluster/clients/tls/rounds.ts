@@ -9,6 +9,7 @@ import {noteOf} from '../../../history/notes.ts';
 import type {TimelineEvent} from '../../../history/timeline.ts';
 import type {Attempt, Circumstances, Moment, Result} from '../../../history/tls/attempt.ts';
 import {CALLERS_HOST, isOfGateway} from '../../../history/tls/attempt.ts';
+import {SimulatedCluster} from '../../engines/simulated/simulated-cluster.ts';
 import type {ClusterPort} from '../../port.ts';
 import {addressOf, attemptsOf, inputOf, type Visit} from './attempts.ts';
 import type {Holders} from './holders.ts';
@@ -114,7 +115,11 @@ export class Rounds {
     const {tls, port} = this.place;
     const {attempt} = begun;
     port.trace.mark(`tls: a caller was ${isAnswered(attempt, result) ? 'answered' : 'not answered'}`);
-    for (const found of judgeAttempt(tls, attempt, result, this.circumstancesOf(begun))) {
+    const around = this.circumstancesOf(begun);
+    for (const found of judgeAttempt(tls, attempt, result, around)) {
+      const isBesideSilent = around.mayBeBlocked === true;
+      const failed = {...begun.moment, message: found.message, attempt, isBesideSilent};
+      if (port instanceof SimulatedCluster) port.transcript?.attempts.push(failed);
       const kind = `${found.rule} ${attempt.listener.name}`;
       if (!this.reported.has(kind)) port.recorder.report({...found, ...port.place()});
       this.reported.add(kind);

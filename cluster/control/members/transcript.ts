@@ -4,6 +4,7 @@
 
 import type {Fiber} from '../../../base/env/fiber.ts';
 import {isIntermediary} from '../../../history/through.ts';
+import type {Attempt, Moment} from '../../../history/tls/attempt.ts';
 import type {ClientPayload, HttpPart} from '../../../server-core/api/payloads.ts';
 import type {Method} from '../../../server-core/etcdserverpb/rpc.ts';
 import type {DataDirectory, StartSpec} from '../../port.ts';
@@ -66,10 +67,29 @@ export interface TranscribedStart {
   readonly spec: StartSpec;
 }
 
+/** A request of a caller of TLS that has led to a finding, with the member's time and its CRL. */
+export interface FailedAttempt extends Moment {
+  /** Of the finding. */
+  readonly message: string;
+  readonly attempt: Attempt;
+  /** It may have waited for another connection, which sends nothing. */
+  readonly isBesideSilent: boolean;
+}
+
+/** A connection without TLS that sends plain bytes. They can have `{cluster}`, `{member}` and `{version}`. */
+export interface RawConnection {
+  readonly member: string;
+  readonly listener: 'client' | 'peer';
+  readonly sends: readonly (string | {readonly text: string; readonly count: number})[];
+  readonly then: 'read' | 'ignore' | 'close' | 'reset';
+}
+
 export class Transcript {
   readonly calls: TranscribedCall[] = [];
   readonly pages: TranscribedPage[] = [];
   readonly starts: TranscribedStart[] = [];
+  readonly connections: (RawConnection & {readonly atUs: number})[] = [];
+  readonly attempts: FailedAttempt[] = [];
   /** The index of a start. `files` then gets the data directory on which that member has started, by path. */
   keepsFilesOf: number | undefined;
   readonly files = new Map<string, Uint8Array>();

@@ -155,6 +155,10 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
     };
   }
 
+  get transcript(): Transcript | undefined {
+    return this.options.transcript;
+  }
+
   private transcribe(transcript: Transcript): void {
     const taps = new Map<string, PayloadTap>();
     const ofPicture = this.network.tap;

@@ -19,6 +19,7 @@ import {RESULTS_FILE} from '../../../runs/output/result-line.ts';
 import {CampaignResults, type ResultsOptions} from '../../../runs/results/campaign-results.ts';
 import type {Reservations} from '../../../runs/results/report-input.ts';
 import type {CampaignSpec} from '../../../runs/spec.ts';
+import {keepReproductions} from '../reproductions/cause-folder.ts';
 import {bestExplained, copyFound} from './copy-files.ts';
 import {readShard} from './read-shard.ts';
 import {ShardFiles} from './shard-files.ts';
@@ -73,6 +74,10 @@ export async function mergeShards(given: Shards, options: Omit<ResultsOptions, '
   const folders = new Set<string>();
   const filesOf = ({folder}: Shard): ShardFiles => new ShardFiles(folder, out, folders);
   const saved = copies.map((copy) => copy.found && copyFound(filesOf(copy), copy.found, explained));
+  keepReproductions(
+    copies.map(({folder}) => folder),
+    out,
+  );
   const results = new CampaignResults({...options, saved});
   const copied = new Map<string, number>();
   const path = join(out, RESULTS_FILE);

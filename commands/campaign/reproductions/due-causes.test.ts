@@ -15,6 +15,7 @@ test('regressions come first, then the worst news; what is minor needs a reason'
     cause('known', {severity: 'data', knownBug: {ids: ['18089']}}),
     cause('crash'),
     cause('data', {severity: 'data'}),
+    cause('confirmed before', {status: 'open', reproduction: {isConfirmed: true}}),
     cause('accepted', {status: 'accepted'}),
     cause('unseen', {record: undefined}),
     cause('regression', {status: 'open', severity: 'minor', regression: {}}),
@@ -24,5 +25,10 @@ test('regressions come first, then the worst news; what is minor needs a reason'
 });
 
 test('a short campaign, and one without a time limit, has no such step', () => {
-  expect([599, 600, 3_600, 36_000, Infinity].map(secondsForReproductions)).toEqual([0, 60, 360, 1_200, 0]);
+  const limits = [599, 600, 3_600, 36_000, Infinity];
+  expect(limits.map((limit) => secondsForReproductions(limit, 100))).toEqual([0, 150, 900, 1_800, 0]);
+});
+
+test('the step takes only the time that its causes need', () => {
+  expect([0, 2].map((dueCount) => secondsForReproductions(3_600, dueCount))).toEqual([0, 120]);
 });

@@ -6,12 +6,14 @@ import type {ReportedCause} from '../../../reports/campaign/campaign-report.ts';
 /** A proxy is best-effort, so all its failures are minor. These are about its process, and no client would see them. */
 const CHECKS_WITHOUT_ANSWER: readonly string[] = ['leaks', 'limits', 'data-race'];
 
-export const isNews = ({status, regression}: ReportedCause): boolean => status === 'new' || regression !== undefined;
+const isNews = ({status, regression}: ReportedCause): boolean => status === 'new' || regression !== undefined;
 
 function isDue(cause: ReportedCause): boolean {
   const {status, severity, intermediary, check, regression} = cause;
   if (status === 'resolved' || status === 'accepted' || (cause.record ?? cause.withheld?.record) === undefined)
     return false;
+  // An earlier night has done it. That of a regression must pass on another build, which that night may not have known.
+  if (cause.reproduction?.isConfirmed === true && regression === undefined) return false;
   const isOfProxy = intermediary !== undefined && intermediary !== 'clientv3' && !CHECKS_WITHOUT_ANSWER.includes(check);
   return regression !== undefined || (cause.isDifference !== true && (severity !== 'minor' || isOfProxy));
 }

@@ -46,7 +46,7 @@ test('a damaged record is a warning, and the other causes get their files and th
   expect(entries.map(({reproduction}) => reproduction?.text)).toEqual([
     undefined,
     'Not tried on a real server, because the run has used the model and no binary',
-    'Not tried on a real server, because it is neither new nor a regression',
+    'Not tried on a real server, because the run has used the model and no binary',
   ]);
   expect(entries[1].reproduction.command).toBe(`bash ${out}/causes/new/reproduce.sh`);
 });

@@ -1,0 +1,48 @@
+// explain/bug-report/watch-complaints.ts: which difference in what watches have delivered is the failure of a rule. A stream
+// can differ from the model's in several ways at once, above all behind a proxy.
+
+import type {RuleName} from '../../history/findings/rules.ts';
+
+/** Both are lines of eventsFact(). */
+type Complaint = (right: readonly string[], got: readonly string[]) => boolean;
+
+const more = (some: readonly string[], others: readonly string[], words: RegExp): boolean =>
+  some.some((line) => words.test(line) && !others.includes(line));
+
+const EVENT = /^watch -?\d+: (?:PUT|DELETE) /;
+const END = /^watch -?\d+: (?:compacted|cancelled)/;
+const withoutPrevious = (lines: readonly string[]): string[] => lines.map((line) => line.replace(/, was .*/s, ''));
+
+const endsWrongly: Complaint = (right, got) => more(got, right, END);
+const createdDiffers: Complaint = (right, got) => more(got, right, /^watch -?\d+: created/);
+
+/** A watch that has been ended owes no event. */
+const lacksEvent: Complaint = (right, got) => {
+  const ended = got.filter((line) => END.test(line)).map((line) => line.slice(0, line.indexOf(':') + 1));
+  const owed = right.filter((line) => !ended.some((watch) => line.startsWith(watch)));
+  return more(withoutPrevious(owed), withoutPrevious(got), EVENT);
+};
+
+const COMPLAINTS: Readonly<Partial<Record<RuleName, Complaint>>> = {
+  'watch-compacted-needlessly': endsWrongly,
+  'watch-compacted-without-compaction': endsWrongly,
+  'watch-id-replaced': createdDiffers,
+  'revision-before-write': createdDiffers,
+  'revision-never-reached': createdDiffers,
+  'event-never-delivered': lacksEvent,
+  'event-missed': lacksEvent,
+  'event-missed-at-start': lacksEvent,
+  'event-missed-in-revision': lacksEvent,
+  'event-below-start': (right, got) => more(withoutPrevious(got), withoutPrevious(right), EVENT),
+  'prev-kv-missing': (right, got) => more(right, got, /, was /) && !lacksEvent(right, got),
+  'prev-kv-not-requested': (right, got) => more(got, right, /, was /),
+};
+
+export const isAboutWatches = (rule: RuleName): boolean => rule in COMPLAINTS;
+
+/** The lines of its watches then have the revision in the header of `created`. */
+export const isAboutHeaders = (rule: RuleName): boolean => rule.startsWith('revision-') && isAboutWatches(rule);
+
+/** For a rule that the table lacks, any difference will do. */
+export const showsRule = (rule: RuleName, right: readonly string[], got: readonly string[]): boolean =>
+  COMPLAINTS[rule]?.(right, got) ?? true;
