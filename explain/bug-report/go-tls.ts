@@ -144,6 +144,7 @@ export class TlsWriter {
   /** The variables of the CAs that are made, by their keys. */
   private readonly authorities = new Map<string, string>();
   private holderCount = 0;
+  private attemptCount = 0;
 
   secure({member, flags, files}: ActionOf<'secure'>): string[] {
     const args = [member, ...argumentsOf(flags)].map(goText);
@@ -170,7 +171,7 @@ export class TlsWriter {
     return [
       ...lines,
       ...(isBesideSilent ? silent : []),
-      `code, grpcCode, text := c.attempt(${args.join(', ')})`,
+      `code, grpcCode, text ${this.attemptCount++ === 0 ? ':=' : '='} c.attempt(${args.join(', ')})`,
       't.Log("the status of HTTP and that of gRPC:", code, grpcCode, text)',
       ASSERTIONS[demand],
     ];

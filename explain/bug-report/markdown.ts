@@ -198,7 +198,7 @@ function answersOf({finding, story, reproduction}: ReportParts, confirmation: Co
 
 function basisOf({actions, rate}: FailingScript): string {
   if (rate !== undefined) return `In the simulation, these steps fail in ${rate.failedCount} of ${rate.runCount} runs.`;
-  if (actions[0]?.do === 'secure') return 'It makes new certificates, and has only the one request that has failed.';
+  if (actions[0]?.do === 'secure') return 'It makes new certificates, and sends only the request that has failed.';
   return actions.some((action) => action.do === 'unpack')
     ? 'It contains the data directory as the faults of the simulated run have left it, so only a fix of the start makes it pass.'
     : 'This is a race. The simulation has forced it; these steps leave it to chance, and repeat it.';

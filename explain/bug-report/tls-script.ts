@@ -7,9 +7,9 @@ import {sidesOf, type Tls} from '../../cluster/clients/tls/tls-schema.ts';
 import type {Transcript} from '../../cluster/control/members/transcript.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {RuleName} from '../../history/findings/rules.ts';
-import {CALLERS_HOST} from '../../history/tls/attempt.ts';
+import {type Attempt, CALLERS_HOST} from '../../history/tls/attempt.ts';
 import {type Certificate, rootOf, SERIALS, trustedBy} from '../../history/tls/certificate.ts';
-import {type Side, settingsOf} from '../../history/tls/settings.ts';
+import {type Side, settingsOf, VERSIONS} from '../../history/tls/settings.ts';
 import type {Action, ActionOf, TlsFile} from '../script/script.ts';
 import {portable} from '../script/write-script.ts';
 import type {FailingScript} from './failing-script.ts';
@@ -23,6 +23,7 @@ const DEMANDS: Readonly<Partial<Record<RuleName, ActionOf<'attempt'>['demand']>>
   'api-on-metrics-listener': 'no such path',
 };
 
+const LOOPBACK: readonly string[] = ['localhost', '127.0.0.1'];
 const IP_ADDRESS = /^[\d.]+$/;
 
 /** A member looks up the names of a caller that has not come from one of its addresses, so no other host keeps its name. */
@@ -30,12 +31,12 @@ function onLoopback(certificate: Certificate): Certificate {
   const {hosts} = certificate;
   const hasAddress = hosts.some((host) => IP_ADDRESS.test(host));
   const [own, allowed] = [hosts.slice(0, hasAddress ? 2 : 1), hosts.slice(hasAddress ? 2 : 1)];
-  const local = own[0] === CALLERS_HOST ? ['localhost', ...(hasAddress ? ['127.0.0.1'] : [])] : ['127.0.0.2'];
+  const local = own[0] === CALLERS_HOST ? LOOPBACK.slice(0, own.length) : ['127.0.0.2'];
   return own.length === 0 ? certificate : {...certificate, hosts: [...local, ...allowed]};
 }
 
 function filesOf(tls: Tls, side: Side, revoked: readonly number[]): TlsFile[] {
-  const good = goodCertificate(tls, side, ['localhost', '127.0.0.1']);
+  const good = goodCertificate(tls, side, LOOPBACK);
   // As in the run: if a member took the name of its gateway's certificate for a login, every caller would be root.
   const own = {...good, serial: SERIALS.first, ...(side === 'client' && {commonName: 'root'})};
   const pairs = (tls.clientCertFiles ? (['server', 'client'] as const) : (['server'] as const)).map((use) => ({
@@ -60,6 +61,14 @@ function enablingAuth(member: string): Action[] {
   ];
 }
 
+/** The same request by the good caller. If that gets no answer either, the script has set something up wrongly. */
+function controlOf(tls: Tls, attempt: Attempt): Attempt[] {
+  const {side} = attempt.listener;
+  if (side === undefined || attempt.caller === 'good') return [];
+  const certificate = goodCertificate(tls, side, LOOPBACK);
+  return [{...attempt, offer: {minVersion: VERSIONS['TLS1.2'], maxVersion: VERSIONS['TLS1.3'], certificate}}];
+}
+
 /** Undefined: the failure is not that of one request. */
 export function tlsScript(tls: Tls, {starts, attempts}: Transcript, finding: Finding): FailingScript | undefined {
   const demand = DEMANDS[finding.rule];
@@ -81,6 +90,9 @@ export function tlsScript(tls: Tls, {starts, attempts}: Transcript, finding: Fin
     },
     {do: 'start', starts: [{member, spec: alone}]},
     ...(demand === 'data' || demand === 'no data' ? enablingAuth(member) : []),
+    ...controlOf(tls, attempt).map(
+      (one) => ({do: 'attempt', attempt: one, wallMs, demand: 'an answer', isBesideSilent: false}) as const,
+    ),
     {do: 'attempt', attempt: {...attempt, offer}, wallMs, demand, isBesideSilent},
   ];
   const expected = {kind: 'ok', facts: []} as const;
