@@ -70,7 +70,7 @@ const ENTITIES: Readonly<Record<string, string>> = {
 };
 
 /** Text as HTML shows it, also inside an attribute. A key can have any byte, and with a zero byte the page would be no text. */
-function escapeHtml(text: string): string {
+export function escapeHtml(text: string): string {
   return text
     .replace(/[&<>"']/g, (char) => ENTITIES[char] ?? char)
     .replace(/[^\P{Cc}\t\n\r]/gu, (char) => `\\x${char.charCodeAt(0).toString(16).padStart(2, '0')}`);

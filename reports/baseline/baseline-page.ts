@@ -74,6 +74,8 @@ export interface BaselinePage {
   readonly parting?: {readonly atUs: number; readonly member: string} | undefined;
   /** Of the tested build. */
   readonly failure?: {readonly atUs: number; readonly message: string} | undefined;
+  /** Without a difference: a request just before the failure that the baseline answers otherwise. */
+  readonly answers?: ShownDifference | undefined;
   /** From `fromUs` to `atUs`, oldest first. Absent: nobody knows which code has changed. */
   readonly code?:
     | {readonly fromUs: number; readonly isOfDiff: boolean; readonly lines: readonly ExecutedLine[]}
@@ -117,6 +119,14 @@ export function momentText({difference, parting, untilUs}: BaselinePage): string
 export const failureText = ({atUs, message}: NonNullable<BaselinePage['failure']>): string =>
   `This build fails at ${exactSeconds(atUs)}: ${message}`;
 
+export const answersText = ({subject, member, atUs}: ShownDifference): string =>
+  `At ${exactSeconds(atUs)}, ${member} answers ${subject}. The baseline answers the same request in another way:`;
+
+const markedLines = (difference: ShownDifference | undefined): string[] =>
+  (difference?.rows ?? [])
+    .filter(({isMarked}) => isMarked)
+    .map(({field, own = 'nothing', baseline = 'nothing'}) => `  ${field}: ${own}; on the baseline: ${baseline}`);
+
 export function codeText({code, atUs}: BaselinePage): string {
   if (code === undefined) return 'It is not known which code has changed. --diff or --git-range names it.';
   const period = `between ${exactSeconds(code.fromUs)} and ${exactSeconds(atUs)}`;
@@ -128,8 +138,7 @@ export function codeText({code, atUs}: BaselinePage): string {
 
 /** For readers without JavaScript. */
 export function baselinePageText(page: BaselinePage): string {
-  const {difference, failure, code} = page;
-  const marked = (difference?.rows ?? []).filter(({isMarked}) => isMarked);
+  const {difference, failure, answers, code} = page;
   return [
     headline(page),
     `${listedName(page.scenario)} seed ${page.seed}`,
@@ -144,10 +153,9 @@ export function baselinePageText(page: BaselinePage): string {
     '',
     ...(difference === undefined ? [] : [difference.subject]),
     momentText(page),
-    ...marked.map(
-      ({field, own = 'nothing', baseline = 'nothing'}) => `  ${field}: ${own}; on the baseline: ${baseline}`,
-    ),
+    ...markedLines(difference),
     ...(failure === undefined ? [] : [failureText(failure)]),
+    ...(answers === undefined ? [] : [answersText(answers), ...markedLines(answers)]),
     '',
     `Changed code: ${codeText(page)}`,
     ...(code?.lines ?? []).map(

@@ -56,16 +56,22 @@ function runCounts({executedCount, isUnlocated, identicalCount, timingCount, dif
   ].join(' ');
 }
 
-/** Where to see one kind of difference, and how to accept it. */
-export function changeAdvice(change: ChangedBehaviour): string {
+/** The name of one kind of difference, and where else it shows. */
+export function changeFacts(change: ChangedBehaviour): string {
   const {runCount, example, isAccepted, isOfExperiment, others = []} = change;
-  const runs =
-    isOfExperiment === true
-      ? `An experiment has shown it${others.length === 0 ? '' : `, together with this: ${others.join('; ')}`}.`
-      : `${counted(runCount, 'run')}, such as ${listedName(example.scenario)} seed ${example.seed}.`;
-  return isAccepted
-    ? `${runs} It is accepted.`
-    : `${runs} If it is intended, accept it with the line '${acceptLine(nameText(change))}'.`;
+  const name = `Name: ${nameText(change)}${isAccepted ? ', which is accepted' : ''}.`;
+  if (isOfExperiment === true) return others.length === 0 ? name : `${name} It comes with this: ${others.join('; ')}.`;
+  return `${name} ${counted(runCount, 'run')}, such as ${listedName(example.scenario)} seed ${example.seed}.`;
+}
+
+/** Once, below all kinds. Undefined: all are accepted. */
+export function changeAdvice({differences}: ChangeSummary): string | undefined {
+  const [first, second] = differences.filter(({isAccepted}) => !isAccepted);
+  if (first === undefined) return undefined;
+  const line = `'${acceptLine(nameText(first))}'`;
+  return second === undefined
+    ? `If it is intended, accept it with the line ${line}.`
+    : `If a change is intended, accept it by its name, with a line such as ${line}.`;
 }
 
 export const changeWithLine = ({text, line}: ChangedBehaviour): string =>

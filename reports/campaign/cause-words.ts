@@ -3,7 +3,7 @@
 
 import {listedName} from '../../base/case-path.ts';
 import {WITHHELD_RUNS} from '../../base/withheld-runs.ts';
-import {idOfBuild} from '../../history/overrides.ts';
+import {idOfBuild, nameOfBuild} from '../../history/overrides.ts';
 import {acceptLine, comparisonText} from '../baseline/baseline-words.ts';
 import {bugLabel, counted, grouped, listed, reproductionTitle} from '../format.ts';
 import {REPORT_PRIVATELY, REPORT_VULNERABILITY} from '../story/cause-text.ts';
@@ -150,6 +150,17 @@ export function notesText(cause: ReportedCause): string {
     isDifference === true &&
       (comparison?.verdict === 'new' || cause.regression !== undefined) &&
       `If that is intended, accept it with the line '${acceptLine(nameText(cause))}'`,
+  );
+}
+
+/** For the page of the cause: what other builds say about it. Empty: none was tried. */
+export function originText(cause: ReportedCause, {baseline}: CampaignReport): string {
+  const {regression, comparison} = cause;
+  const other = regression?.without ?? (comparison && baseline);
+  return sentences(
+    regressionText(cause),
+    other && `The baseline is etcd ${nameOfBuild(other)}`,
+    comparison ? comparisonText(comparison) : ageText(cause),
   );
 }
 

@@ -3,7 +3,7 @@
 
 import {listedName} from '../../base/case-path.ts';
 import {printable} from '../../base/printable.ts';
-import {changeAdvice, changeCounts, changeWithLine} from '../baseline/baseline-words.ts';
+import {changeAdvice, changeCounts, changeFacts, changeWithLine} from '../baseline/baseline-words.ts';
 import {
   COST_HEADS,
   costAdvice,
@@ -125,8 +125,9 @@ function folded(title: string, body: string): string {
 
 function changePart({change}: CampaignReport): string {
   if (change === undefined) return '';
-  const kinds = change.differences.map((one) => `\n- ${text(changeWithLine(one))}. ${text(changeAdvice(one))}`);
-  return `\n### What the change does\n\n${text(changeCounts(change))}\n${kinds.join('')}\n`;
+  const kinds = change.differences.map((one) => `\n- ${text(changeWithLine(one))}. ${text(changeFacts(one))}`);
+  const advice = changeAdvice(change);
+  return `\n### What the change does\n\n${text(changeCounts(change))}\n${kinds.join('')}\n${advice === undefined ? '' : `\n${text(advice)}\n`}`;
 }
 
 function costPart({cost}: CampaignReport): string {

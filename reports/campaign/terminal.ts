@@ -1,7 +1,7 @@
 // reports/campaign/terminal.ts: the final text of a campaign, for a terminal or the log of a CI job.
 
 import {listedName} from '../../base/case-path.ts';
-import {changeAdvice, changeCounts} from '../baseline/baseline-words.ts';
+import {changeAdvice, changeCounts, changeFacts} from '../baseline/baseline-words.ts';
 import {costAdvice, costCells, costText, placeLines, pprofCommand, shownCosts} from '../baseline/cost-words.ts';
 import {triedLines} from '../baseline/experiment-words.ts';
 import {counted, grouped} from '../format.ts';
@@ -79,10 +79,11 @@ function doubtLines(report: CampaignReport, room: number): string[] {
 function changeLines(change: ChangeSummary, folder: string): string[] {
   const kinds = change.differences.flatMap((one) => [
     `    ${one.text}`,
-    `      ${changeAdvice(one)}`,
+    `      ${changeFacts(one)}`,
     ...baselinePageLines(one.bothBuilds, folder, '      '),
   ]);
-  return [`  ${changeCounts(change)}`, ...kinds];
+  const advice = changeAdvice(change);
+  return [`  ${changeCounts(change)}`, ...kinds, ...(advice === undefined ? [] : [`  ${advice}`])];
 }
 
 function costLines({cost, outcome}: CampaignReport, folder: string): string[] {

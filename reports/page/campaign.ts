@@ -1,7 +1,7 @@
 // reports/page/campaign.ts: the page of a campaign: what changed, the nights, what ran, and whether it can be trusted.
 
 import {listedName} from '../../base/case-path.ts';
-import {changeAdvice, changeCounts, changeWithLine} from '../baseline/baseline-words.ts';
+import {changeAdvice, changeCounts, changeFacts, changeWithLine} from '../baseline/baseline-words.ts';
 import type {CampaignReport, ChangeSummary, ReportedScenario} from '../campaign/campaign-report.ts';
 import type {TrustRow} from '../campaign/trust-row.ts';
 import {
@@ -68,6 +68,7 @@ function header(): HTMLElement {
 }
 
 function changeList(change: ChangeSummary): HTMLElement {
+  const advice = changeAdvice(change);
   const kinds = change.differences.map((one) =>
     h(
       'li',
@@ -76,7 +77,7 @@ function changeList(change: ChangeSummary): HTMLElement {
       h(
         'p',
         {class: 'note'},
-        changeAdvice(one),
+        changeFacts(one),
         one.bothBuilds && ' See ',
         one.bothBuilds && link(one.bothBuilds, BOTH_BUILDS),
         one.bothBuilds && '.',
@@ -89,6 +90,7 @@ function changeList(change: ChangeSummary): HTMLElement {
     {class: 'change'},
     h('p', {}, changeCounts(change)),
     kinds.length > 0 && h('ul', {class: 'runs'}, ...kinds),
+    advice !== undefined && h('p', {class: 'note'}, advice),
   );
 }
 

@@ -1,6 +1,6 @@
 // reports/story/story-page.ts: the page of a failure: one HTML file with its data and code inside.
 import {template} from '../bundle.ts';
-import {fillTemplate} from '../page-template.ts';
+import {escapeHtml, fillTemplate} from '../page-template.ts';
 import type {BinaryCommands} from '../reproduce.ts';
 import {type PackedStory, packStory} from './picture/packed-story.ts';
 import {plain, type Story} from './story.ts';
@@ -49,3 +49,7 @@ export async function renderStoryPage(story: Story, links: StoryLinks): Promise<
     text,
   });
 }
+
+/** The page with what its campaign has learnt later: with which commits the failure came, and what the baseline does. */
+export const withOrigin = (page: string, text: string): string =>
+  page.replace(/(?<=<meta name="origin" content=")[^"]*/, () => escapeHtml(text));

@@ -93,7 +93,7 @@ export class CampaignCauses {
     this.trials = new TrialTasks(options, {sourceOf: (run) => this.sourceOf(run), replays: this.queue.replays});
     this.order = new ExplanationOrder((group) => this.trials.isRegression(group));
     this.standing = standingCauses(options).map(({name, publicBug}) => ({name, publicBug, counts: [], runs: []}));
-    for (const group of this.standing) this.explanations.reuse(group);
+    for (const group of this.standing) this.explanations.recall(group);
     this.sameBugs = new SameBugs(options.state);
     const {jobOf: jobOfRun, spec} = options;
     this.triggers = spec.past && jobOfRun && new LikelyTriggers((run) => planOf(run.scenario, jobOfRun(run)));
@@ -200,7 +200,10 @@ export class CampaignCauses {
       explanation((group) => this.trials.comparisonOf(group)?.verdict !== 'undecided') ??
       (compares ? this.nextTrial({isQuick: false}) : undefined) ??
       explanation(() => true) ??
-      this.nextAttribution(false);
+      this.nextAttribution(false) ??
+      (mayExplain
+        ? this.firstLooks.nextPage(this.causes.values(), (group) => this.hasUnacceptedRun(group))
+        : undefined);
     const [task, run] = replay === undefined ? (next() ?? []) : [replay];
     if (task !== undefined) this.running.set(task, run);
     return task;
@@ -292,7 +295,7 @@ export class CampaignCauses {
     return sourceOf(run, this.options);
   }
 
-  /** In a review, a page waits for the comparison, because nobody reads that of an old cause. */
+  /** In a review, a page waits for the comparison, because that of an old cause comes last. */
   private needsPage(group: Group): boolean {
     return this.hasUnacceptedRun(group) && (!isReview(this.options.spec) || this.needsExplanation(group));
   }

@@ -10,7 +10,7 @@ import {componentOf} from '../../history/findings/component.ts';
 import {isIndependent, isSeenThrough} from '../../history/findings/independent.ts';
 import {assertionOf} from '../../history/findings/same-failure.ts';
 import {type Severity, worstOf} from '../../history/findings/severities.ts';
-import {isNameOfVulnerability} from '../../history/findings/severity.ts';
+import {isNameOfVulnerability, severityOfCheck} from '../../history/findings/severity.ts';
 import {releasesIn} from '../../library/file/release-range.ts';
 import {baselinePagePath} from '../../reports/baseline/baseline-page.ts';
 import type {BaselineComparison, ReportedCause} from '../../reports/campaign/campaign-report.ts';
@@ -36,8 +36,8 @@ import type {Entry} from './entries.ts';
 import {groupsOf, isDifferenceEntry, isUndated} from './entries.ts';
 import type {Alike, Found, KeptRun} from './found.ts';
 import {runCountOf} from './found.ts';
-import {KEPT_MAX, shortestFirst} from './groups.ts';
-import {fixesOf, nameOfFinding, printedNameOf, reportedNames} from './names.ts';
+import {findingNamesOf, KEPT_MAX, shortestFirst} from './groups.ts';
+import {fixesOf, isNameOfFinding, nameOfFinding, printedNameOf, reportedNames} from './names.ts';
 import {titleOf, withoutPreamble} from './titles.ts';
 
 /** Where commands are run. */
@@ -81,13 +81,21 @@ export function factsOf(entry: Entry) {
   };
 }
 
-/** It never falls, because a later night may see only a milder symptom of the bug. */
+/** It falls only with its rule, because a later night may see only a milder symptom of the bug. */
 function severityOfEntry(entry: Entry, cure: Cure | undefined): Severity {
   const {earlier} = entry;
   const groups = groupsOf(entry);
   if (fixesOf({cure}).some(isNameOfVulnerability)) return 'security';
   if (groups.length === 0) return storedSeverityOf(must(earlier, 'a cause has a run or a past'));
-  return worstOf([...groups.map(severityOfCause), earlier?.name === entry.name ? earlier.severity : undefined]);
+  const stored = earlier?.name === entry.name ? earlier : undefined;
+  // An earlier etcdsim has given it the severity of its check, and the same finding now has its own.
+  const isOutdated =
+    stored !== undefined &&
+    isNameOfFinding(entry.name) &&
+    stored.severity !== 'security' &&
+    stored.severity === severityOfCheck(stored.check) &&
+    stored.findingNames.every((name) => groups.flatMap(findingNamesOf).includes(name));
+  return worstOf([...groups.map(severityOfCause), isOutdated ? undefined : stored?.severity]);
 }
 
 const isTitleOfBug = (title: string): boolean =>
@@ -248,7 +256,7 @@ export function reportedCause(
   const {comparison} = compared;
   const experiment = first?.experiment ?? comparison?.experiment;
   const small = explanation && `${explanation.folder}/small.json`;
-  const firstPage = groups.find((one) => one.firstPage !== undefined)?.firstPage;
+  const firstPage = groups.find((one) => one.firstPage !== undefined)?.firstPage ?? entry.unseen?.firstPage;
   // A command must be about this failure, whatever else its run has.
   const record = isReal
     ? undefined

@@ -9,9 +9,11 @@ import {engineOf} from '../../history/engine.ts';
 import {buildsIn} from '../../history/overrides.ts';
 import type {Story} from '../../reports/story/story.ts';
 import {copyMoved, movedExplanation, type NewPath} from '../output/moved-paths.ts';
+import {RUNS_FOLDER} from '../output/result-store.ts';
 import {type CampaignSpec, isReview} from '../spec.ts';
 import type {State} from '../state/state.ts';
 import {type Group, type KeptRun, pathInside, type SavedExplanation, type SmallCase} from './found.ts';
+import {copiedFirstPage} from './kept-first-page.ts';
 import {nameOfCure, printedNameOf} from './names.ts';
 
 /** In the output folder. A continued explanation is written here, until it is known to be the better one. */
@@ -77,6 +79,17 @@ export class Explanations {
     if (copy === undefined) return;
     group.explanation = {...copy, reused: copy.programs === programsOf(spec) ? 'same-programs' : 'other-programs'};
     group.diagnosis = {...group.diagnosis, cure: earlier.cure, certainty: earlier.certainty};
+  }
+
+  /** For a cause that the night may not see: its explanation, or else its first page. */
+  recall(group: Group): void {
+    const {out, state, stateFolder} = this.campaign;
+    this.reuse(group);
+    const {firstPage} = state.causes.find(({name}) => name === group.name) ?? {};
+    if (group.explanation !== undefined || firstPage === undefined || stateFolder === undefined) return;
+    // The folder of the cause stays free for an explanation.
+    const folder = `${RUNS_FOLDER}/earlier-${printedNameOf(group.name)}`;
+    group.firstPage = copiedFirstPage(firstPage, {from: stateFolder, to: out, folder});
   }
 
   /** Takes back a reused explanation. */

@@ -82,7 +82,12 @@ const lead = z.object({
 });
 
 /** What one failed run shows, before anything is shrunk. `record`: one in which this failure is the main one. */
-const firstPage = z.object({page: inside, record: inside, lead: lead.optional(), events: z.array(z.string())});
+export const firstPageSchema = z.object({
+  page: inside,
+  record: inside,
+  lead: lead.optional(),
+  events: z.array(z.string()),
+});
 
 export const explanationSchema = z.object({
   folder: inside,
@@ -162,7 +167,7 @@ const group = z.object({
   counts: z.array(alike),
   /** The shortest ones. */
   runs: z.array(keptRun),
-  firstPage: firstPage.optional(),
+  firstPage: firstPageSchema.optional(),
   /** The known bug whose plan fails on this binary in the same way. */
   publicBug: z.string().optional(),
   /** The cause whose bug it has too; see same-bugs.ts. */
@@ -213,7 +218,7 @@ const found = z.object({
 export type KeptRun = z.infer<typeof keptRun>;
 export type Alike = z.infer<typeof alike>;
 export type SavedExplanation = z.infer<typeof explanationSchema>;
-export type FirstPage = z.infer<typeof firstPage>;
+export type FirstPage = z.infer<typeof firstPageSchema>;
 export type SmallCase = z.infer<typeof smallCaseSchema>;
 export type Trials = z.infer<typeof trials>;
 export type Group = z.infer<typeof group>;

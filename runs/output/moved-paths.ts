@@ -18,11 +18,11 @@ const SHELL_WORD = /(?:'[^'\n]*'|"[^"\n]*"|\\'|[^\s'"])+/g;
 /** The files from which a record was made. Commands that repeat it name them. */
 const SOURCE_IN_RECORD = /("path": ?"plan:|"scenario": ?")((?:[^"\\]|\\.)*)"/g;
 
-/** Without the folders in it. Throws what the file system throws. */
-export function copyMoved(from: string, to: string, newPath: NewPath): void {
+/** Without the folders in it. `only`: the names of the files that are wanted. Throws what the file system throws. */
+export function copyMoved(from: string, to: string, newPath: NewPath, only?: readonly string[]): void {
   makeFolder(to);
   for (const entry of readdirSync(from, {withFileTypes: true}))
-    if (entry.isFile()) copyFile(join(from, entry.name), join(to, entry.name), newPath);
+    if (entry.isFile() && only?.includes(entry.name) !== false) copyFile(join(from, entry.name), join(to, entry.name), newPath);
 }
 
 /** It does not matter which command has the paths. */

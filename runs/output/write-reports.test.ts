@@ -5,6 +5,8 @@ import {join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
 import {SUMMARY_BYTES_MAX, summaryMarkdown} from '../../reports/campaign/markdown.ts';
 import {NIGHT} from '../../reports/campaign/testing/sample-report.ts';
+import {renderStoryPage} from '../../reports/story/story-page.ts';
+import {lostWrite} from '../../reports/testing/stories/lost-write.ts';
 import {printReport, writeReports} from './write-reports.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'etcdsim-reports-'));
@@ -26,6 +28,23 @@ test('a file that cannot be written is a warning, and the others exist', async (
   const page = readFileSync(join(folder, 'index.html'), 'utf8');
   expect(page).toContain('<title>etcdsim: FAILED  2 causes in 3,388 runs</title>');
   expect(page).not.toMatch(/<(script|link|img)[^>]*\s(src|href)="(?!data:)/);
+});
+
+test('the page of a cause gets its range of commits and its baseline, and loses them when they no longer hold', async () => {
+  const folder = join(root, 'origin');
+  const path = join(folder, 'cause.html');
+  mkdirSync(folder);
+  writeFileSync(path, await renderStoryPage(lostWrite, {places: []}));
+  const originAfter = async (regression) => {
+    const [{comparison: _, age: _age, ...cause}] = NIGHT.causes;
+    await writeReports(folder, {...NIGHT, causes: [{...cause, page: 'cause.html', regression}]});
+    return /<meta name="origin" content="([^"]*)"/.exec(readFileSync(path, 'utf8'))[1];
+  };
+  const [without, first] = ['c34dc7ee0', 'ebc79446e'].map((commit) => ({version: '3.8.0', sha256: 'ab', commit}));
+  expect(await originAfter({without, first, functions: []})).toMatch(
+    /^It came with the commits c34dc7ee0\.\.ebc79446e\. The baseline is etcd 3\.8\.0 .*c34dc7ee0/,
+  );
+  expect(await originAfter(undefined)).toBe('');
 });
 
 test('GitHub gets annotations and the summary, but not from a single shard', () => {

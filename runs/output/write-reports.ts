@@ -1,7 +1,7 @@
 // runs/output/write-reports.ts: writes the report of a campaign as files, and gives the last one to the
 // terminal and to GitHub Actions. A file that cannot be written is only a warning: a full disk ends no campaign.
 
-import {appendFileSync, lstatSync, readFileSync, rmSync, statSync, writeFileSync} from 'node:fs';
+import {appendFileSync, existsSync, lstatSync, readFileSync, rmSync, statSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {reasonOf} from '../../base/host/file-failure.ts';
 import {writeText} from '../../base/host/files.ts';
@@ -9,13 +9,15 @@ import {fingerprintOf} from '../../base/host/fingerprint.ts';
 import {makeFolder} from '../../base/host/write-file.ts';
 import {renderCampaignPage} from '../../reports/bundle.ts';
 import {annotationLines} from '../../reports/campaign/annotations.ts';
-import type {CampaignReport} from '../../reports/campaign/campaign-report.ts';
+import type {CampaignReport, ReportedCause} from '../../reports/campaign/campaign-report.ts';
+import {originText} from '../../reports/campaign/cause-words.ts';
 import {COVER_PROFILE, coverProfile} from '../../reports/campaign/cover-profile.ts';
 import {junitXml} from '../../reports/campaign/junit.ts';
 import {logLine} from '../../reports/campaign/log-line.ts';
 import {SUMMARY_BYTES_MAX, summaryMarkdown} from '../../reports/campaign/markdown.ts';
 import {reviewLines} from '../../reports/campaign/review.ts';
 import {finalLines} from '../../reports/campaign/terminal.ts';
+import {withOrigin} from '../../reports/story/story-page.ts';
 
 const PAGE = 'index.html';
 const SHARED_PAGE = 'campaign.html';
@@ -39,9 +41,20 @@ export async function writeReports(folder: string, report: CampaignReport, warn:
   const makers = {'junit.xml': junitXml, 'summary.md': summaryMarkdown, [PAGE]: renderCampaignPage};
   for (const [name, make] of Object.entries(makers))
     await orWarn(name, warn, async () => writeText(join(folder, name), await make(report)));
+  for (const cause of report.causes)
+    await orWarn(`update of ${cause.page}`, warn, async () => noteOrigin(folder, cause, report));
   const lines = report.trust.changedLines?.lines;
   if (lines !== undefined)
     await orWarn(COVER_PROFILE, warn, async () => writeText(join(folder, COVER_PROFILE), coverProfile(lines)));
+}
+
+/** The page of a cause is written before other builds have been tried. */
+function noteOrigin(folder: string, cause: ReportedCause, report: CampaignReport): void {
+  const path = cause.page && join(folder, cause.page);
+  if (path === undefined || !existsSync(path)) return;
+  const page = readFileSync(path, 'utf8');
+  const noted = withOrigin(page, originText(cause, report));
+  if (noted !== page) writeText(path, noted);
 }
 
 /** For `run --junit`. */

@@ -14,9 +14,10 @@ import {factsOf} from '../causes/describe.ts';
 import type {Entry} from '../causes/entries.ts';
 import {entriesOf, groupsOf, isDifferenceEntry, isUndated, replayOf} from '../causes/entries.ts';
 import {copiedExplanation, folderOfCause} from '../causes/explanations.ts';
-import type {Found, SavedExplanation, SmallCase} from '../causes/found.ts';
+import type {FirstPage, Found, SavedExplanation, SmallCase} from '../causes/found.ts';
 import {runCountOf} from '../causes/found.ts';
 import {findingNamesOf, symptomsOf} from '../causes/groups.ts';
+import {copiedFirstPage} from '../causes/kept-first-page.ts';
 import type {Manifest} from '../output/manifest.ts';
 import type {AcceptedFailures} from '../results/accepted-failures.ts';
 import type {Tally} from '../results/tally.ts';
@@ -115,13 +116,16 @@ export function recordNight(folder: string, out: string, input: NightInput): voi
         to: folder,
         folder: folderOfCause(fingerprintOf(explanation).slice(0, 16)),
       }),
+    firstPage: (page) =>
+      copiedFirstPage(page, {from: out, to: folder, folder: folderOfCause(fingerprintOf(page).slice(0, 16))}),
     reproduction: (small) =>
       small.encrypted === undefined ? small : withKeptRecord(small, join(out, small.encrypted), folder),
   };
   const foldersIn = ({causes}: State): string[] =>
-    causes.flatMap(
-      ({explanation, small}) => explanation?.folder ?? (small?.encrypted && posix.dirname(small.encrypted)) ?? [],
-    );
+    causes.flatMap(({explanation, small, firstPage}) => {
+      const file = firstPage?.page ?? small?.encrypted;
+      return explanation?.folder ?? (file && posix.dirname(file)) ?? [];
+    });
   let unused: string[] = [];
   changeState(folder, (state) => {
     const next = withoutOldNights(withNight(withReplays(state, input.found), input, keep));
@@ -138,6 +142,7 @@ export function recordNight(folder: string, out: string, input: NightInput): voi
 /** Copies the files of each into the state. Undefined: they are missing. */
 interface Keep {
   readonly explanation: (explanation: SavedExplanation) => SavedExplanation | undefined;
+  readonly firstPage: (page: FirstPage) => FirstPage | undefined;
   readonly reproduction: (small: SmallCase) => SmallCase | undefined;
 }
 
@@ -154,7 +159,12 @@ function withReplays(state: State, found: Found): State {
   const causes = state.causes.map((cause): EarlierCause => {
     const {trials, result, executed = cause.executed} = replayOf(found, cause.name) ?? {};
     const small = cause.small && trials ? {...cause.small, trials} : cause.small;
-    return {...cause, small, executed, ...(result === 'passes' && {explanation: undefined, trials: []})};
+    return {
+      ...cause,
+      small,
+      executed,
+      ...(result === 'passes' && {explanation: undefined, firstPage: undefined, trials: []}),
+    };
   });
   return {...state, causes};
 }
@@ -206,6 +216,9 @@ function earlierCauseOf(entry: Entry, spec: Manifest['spec'], keep: Keep): Omit<
   const {triedIn, fruitlessCount} = told ?? before ?? {};
   const cases = !isFresh && (stillFails || before !== undefined) ? [...old, ...tonight] : tonight;
   const best = (isFresh || before !== undefined ? undefined : cases.find(({isSmall}) => isSmall)) ?? cases[0];
+  const explanation =
+    (isFresh ? keep.explanation(told) : undefined) ?? (before && {...before, triedIn, fruitlessCount});
+  const page = isReview(spec) ? undefined : groups.find(({firstPage}) => firstPage !== undefined)?.firstPage;
   return {
     name,
     formerNames: [...formerNames],
@@ -219,6 +232,7 @@ function earlierCauseOf(entry: Entry, spec: Manifest['spec'], keep: Keep): Omit<
     findingNames: [...new Set([...(earlier?.findingNames ?? []), ...groups.flatMap(findingNamesOf)])],
     symptoms: [...new Set([...(earlier?.symptoms ?? []), ...groups.flatMap(symptomsOf)])],
     small: (best !== undefined && tonight.includes(best) ? keep.reproduction(best) : best) ?? old[0],
-    explanation: (isFresh ? keep.explanation(told) : undefined) ?? (before && {...before, triedIn, fruitlessCount}),
+    explanation,
+    firstPage: explanation === undefined ? (earlier?.firstPage ?? (page && keep.firstPage(page))) : undefined,
   };
 }

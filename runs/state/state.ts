@@ -12,7 +12,7 @@ import {programInSymptom} from '../../history/findings/same-failure.ts';
 import {SEVERITIES, type Severity} from '../../history/findings/severities.ts';
 import {severityOfCheck} from '../../history/findings/severity.ts';
 import {TESTED_BUILD} from '../baseline/change/change.ts';
-import {explanationSchema, nameSchema, smallCaseSchema} from '../causes/found.ts';
+import {explanationSchema, firstPageSchema, nameSchema, smallCaseSchema} from '../causes/found.ts';
 import {trialSchema} from '../trials/trial.ts';
 import {stateOfVersion1} from '../trials/version-1.ts';
 import {readKeptBuilds, testedBuildOf} from './kept-builds.ts';
@@ -66,6 +66,8 @@ const earlierCause = z.object({
   small: smallCaseSchema.optional(),
   /** Of an open cause. Its folder is in that of the state. */
   explanation: explanationSchema.optional(),
+  /** In place of an explanation, for the nights that do not see it. */
+  firstPage: firstPageSchema.optional(),
 });
 
 const night = z.object({

@@ -9,14 +9,22 @@ import type {
   SharedResponse,
   ShownDifference,
 } from '../../baseline/baseline-page.ts';
-import {codeText, failureText, headline, momentText, PENDING, sharedText} from '../../baseline/baseline-page.ts';
+import {
+  answersText,
+  codeText,
+  failureText,
+  headline,
+  momentText,
+  PENDING,
+  sharedText,
+} from '../../baseline/baseline-page.ts';
 import {counted, exactSeconds, grouped} from '../../format.ts';
 import {appElement, commandLine, h, readData} from '../dom.ts';
 
 type Part = HTMLElement | undefined | false;
 
 const page = readData<BaselinePage>();
-const {difference, failure, builds} = page;
+const {difference, failure, answers, builds} = page;
 const requests = [...page.shared.map(sharedRow), ...page.pending.map(pendingRow)];
 const lines = page.code?.lines ?? [];
 
@@ -41,6 +49,7 @@ appElement().append(
       h('p', {}, momentText(page)),
       ...(difference === undefined ? [] : sides(difference)),
       failure && h('p', {}, failureText(failure)),
+      ...(answers === undefined ? [] : [h('p', {}, answersText(answers)), ...sides(answers)]),
     ),
     section(
       `Changed ${page.code?.isOfDiff === false ? 'functions' : 'lines'} that ran just before`,

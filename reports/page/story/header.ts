@@ -17,6 +17,7 @@ export function storyHeader(
   {title, emphasis, why, cause, run, original, small, rate, binary, severity, component, lead = {}}: Story,
   links: StoryLinks,
 ): HTMLElement {
+  const origin = document.querySelector<HTMLMetaElement>('meta[name="origin"]')?.content ?? '';
   const facts: Fact[] = [
     ...(severity === undefined ? [] : [['severity ', strong(severity)]]),
     ['etcd ', strong((binary?.builds ?? run.releases).join(' → '))],
@@ -38,6 +39,7 @@ export function storyHeader(
           .filter(Boolean)
           .join('. '),
       ),
+    origin !== '' && h('p', {class: 'lead'}, origin),
     h(
       'div',
       {class: 'facts'},

@@ -119,6 +119,12 @@ export function sharedCount([{received: own}, {received: other}]: Views): number
 export const isSameForClients = (views: Views): boolean =>
   views.every(({received}) => received.length === sharedCount(views));
 
+/** The call with its request. */
+export function subjectOf({method, request = {}}: Received): string {
+  const shown = show('password' in request ? {...request, password: undefined} : withoutDefaults(request));
+  return shown === '{}' ? method : `${method} ${shown}`;
+}
+
 /** Results of calls come first, because the events of a stream mostly follow from one of them. */
 function differencesForClients(views: Views, partedUs: number): PairDifference[] {
   const [ofCalls, ofStreams]: [PairDifference[], PairDifference[]] = [[], []];
@@ -134,9 +140,8 @@ function differencesForClients(views: Views, partedUs: number): PairDifference[]
     if (!pair.includes(undefined) && !isDeepStrictEqual(pair[0]?.request, pair[1]?.request)) break;
     const found = mismatchOf(...pair);
     if (found === undefined) continue;
-    const {method, member, request = {}} = one;
-    const shown = show('password' in request ? {...request, password: undefined} : withoutDefaults(request));
-    const subject = shown === '{}' ? method : `${method} ${shown}`;
+    const {method, member} = one;
+    const subject = subjectOf(one);
     const atUs = (pair[0] ?? one).atUs;
     const kind = `${method} ${kindOfField(found.field)}`;
     (one.isOfStream ? ofStreams : ofCalls).push({...found, kind, subject, member, sinceUs, atUs});

@@ -5,6 +5,7 @@ import {baselinePageText, headline} from '../../../reports/baseline/baseline-pag
 import {encodeKeyValue} from '../../../server-core/etcdserverpb/kv-codec.ts';
 import {revisionKey} from '../../../server-core/mvcc/revision.ts';
 import {comparedViews, lastOfEach} from './page-runs.ts';
+import {answersAtFailure} from './side-by-side.ts';
 
 const header = {clusterId: 'c1', revision: 7};
 
@@ -100,6 +101,18 @@ test('if the builds part in timing first, it says when, and shows no later resul
   const found = comparedViews([own, viewOf([...PAST, read({count: 2})], {outputs: [50, 360]})], 5_000);
   expect(found).toMatchObject({atUs: 350, sharedCount: 4, difference: undefined});
   expect(textOf(found)).toMatch(/^The builds part in timing at 0.000350 s[\s\S]*m1 sends or stores something/);
+});
+
+test('after a parting in timing, the failing request still has the answer of the baseline', () => {
+  const later = (result, sinceUs) => call(sinceUs, 'KV/Range', {key: 'b'}, result);
+  const own = viewOf([...PAST, later({code: 'InvalidArgument', message: 'no'}, 900), read({count: 1})]);
+  const baseline = viewOf([...PAST, read({count: 2}), later({count: 3}, 950)]);
+  const answers = answersAtFailure([own, baseline], 5_000);
+  expect(textOf({...compared([], []), answers})).toContain(
+    'm1 answers KV/Range {"key":"b"}. The baseline answers the same request in another way:\n' +
+      '  the result: InvalidArgument: no; on the baseline: success',
+  );
+  expect(answersAtFailure([own, viewOf(PAST)], 5_000)).toBeUndefined();
 });
 
 test('if nothing differs, the moment is that of the failure', () => {

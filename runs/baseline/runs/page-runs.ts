@@ -12,7 +12,7 @@ import {differenceOf, isOfDatabase, partingOf, type Views} from './first-differe
 import {timeOf} from './judge-pair.ts';
 import {type Baseline, PairedRuns} from './paired-runs.ts';
 import {sharedPast} from './shared-past.ts';
-import {sideBySide} from './side-by-side.ts';
+import {answersAtFailure, sideBySide} from './side-by-side.ts';
 
 export interface PageRunsOptions {
   readonly baseline: Baseline;
@@ -77,6 +77,7 @@ export async function baselinePageOf(
     ...compared,
     untilUs,
     failure,
+    answers: failure && difference === undefined ? answersAtFailure(views, failure.atUs) : undefined,
     code: traced && {fromUs, isOfDiff, lines: lastOfEach(traced.hits)},
   };
 }

@@ -1,4 +1,6 @@
 // runs/baseline/runs/side-by-side.ts: the first difference of two views, field by field.
+import {isDeepStrictEqual} from 'node:util';
+import type {Mismatch} from '../../../cluster/evidence/specification/first-difference.ts';
 import type {Received, RunView} from '../../../cluster/evidence/specification/run-view.ts';
 import type {StoredPart} from '../../../cluster/evidence/specification/stored-state.ts';
 import {show} from '../../../history/findings/rules/audit.ts';
@@ -6,11 +8,13 @@ import type {FieldRow, ShownDifference} from '../../../reports/baseline/baseline
 import {exactSeconds} from '../../../reports/format.ts';
 import {decodeKeyValue} from '../../../server-core/etcdserverpb/kv-codec.ts';
 import {isTombstoneKey, mainOf} from '../../../server-core/mvcc/revision.ts';
-import {mismatchOf, type PairDifference, resultOf, type Views} from './first-difference.ts';
+import {mismatchOf, type PairDifference, resultOf, subjectOf, type Views} from './first-difference.ts';
 
 type Fields = ReadonlyMap<string, string>;
 
 const ROWS_MAX = 18;
+/** An audit sends a few more requests after a wrong result. */
+const LAST_RESPONSES = 8;
 const RESULT = 'the result';
 /** Protobuf does not tell these from a field that is absent. */
 const DEFAULTS: readonly (string | undefined)[] = [undefined, '""', '0', 'false', '"0000000000000000"'];
@@ -63,16 +67,50 @@ function rowsOf([own, baseline]: readonly Fields[]): FieldRow[] {
 }
 
 /** Of a long response, it has the fields around the first one that differs. */
-export function sideBySide(views: Views, difference: PairDifference): ShownDifference {
-  const {subject, member, atUs, sinceUs, field, got, expected} = difference;
-  const responses = responsesOf(views, difference);
-  const found = rowsOf(
-    views.map((view, at) => (responses ? responseFields(responses[at], view) : storedFields(view, difference))),
-  );
+function rowsAround(
+  fields: readonly Fields[],
+  {field, got, expected}: Mismatch,
+): Pick<ShownDifference, 'rows' | 'omittedCount'> {
+  const found = rowsOf(fields);
   const all = found.some(({isMarked}) => isMarked) ? found : [{field, own: got, baseline: expected, isMarked: true}];
   const first = all.findIndex(({isMarked}) => isMarked);
   const from = Math.max(0, Math.min(first - ROWS_MAX / 2, all.length - ROWS_MAX));
   const rows = all.slice(from, from + ROWS_MAX);
+  return {rows, omittedCount: all.length - rows.length};
+}
+
+export function sideBySide(views: Views, difference: PairDifference): ShownDifference {
+  const {subject, member, atUs, sinceUs, field} = difference;
+  const responses = responsesOf(views, difference);
+  const fields = views.map((view, at) =>
+    responses ? responseFields(responses[at], view) : storedFields(view, difference),
+  );
   const sentUs = responses?.some((one) => one?.isOfStream === false) ? sinceUs : undefined;
-  return {subject, member, sentUs, atUs, field, rows, omittedCount: all.length - rows.length};
+  return {subject, member, sentUs, atUs, field, ...rowsAround(fields, difference)};
+}
+
+/** The response of the baseline to the same request. If that was sent several times, to the same one of them. */
+function twinOf(one: Received, views: Views): Received | undefined {
+  const isSame = ({member, method, request}: Received): boolean =>
+    member === one.member && method === one.method && isDeepStrictEqual(request, one.request);
+  const [own, baseline] = views.map(({received}) => received.filter(isSame));
+  return baseline?.[own?.indexOf(one) ?? -1];
+}
+
+/**
+ * For builds that have parted in timing: one of the last responses before the failure that the baseline gives otherwise.
+ * Another outcome says most, and the earliest is nearest to the cause. Other contents can follow from the timing.
+ */
+export function answersAtFailure(views: Views, failureUs: number): ShownDifference | undefined {
+  const last = views[0].received.filter(({atUs}) => atUs <= failureUs).slice(-LAST_RESPONSES);
+  const pairs = last.flatMap((own) => {
+    const twin = twinOf(own, views);
+    const found = twin && mismatchOf(own, twin);
+    return found === undefined ? [] : [{own, twin, found}];
+  });
+  const pair = pairs.find(({found}) => found.field === RESULT) ?? pairs.at(-1);
+  if (pair === undefined) return undefined;
+  const {own, twin, found} = pair;
+  const rows = rowsAround([responseFields(own, views[0]), responseFields(twin, views[1])], found);
+  return {subject: subjectOf(own), member: own.member, atUs: own.atUs, field: found.field, ...rows};
 }
