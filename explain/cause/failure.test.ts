@@ -12,6 +12,7 @@ test('an experiment needs the phases up to the one that has shown the failure', 
   const ended = {...whole, timeline: []};
   const leak = {check: 'leaks', rule: 'goroutines-leak', atUs: whole.statistics.simulatedUs};
   expect([phaseOf(exit, ended), phaseOf(exit), phaseOf(leak)]).toEqual(['faults', 'history', undefined]);
+  expect(phaseOf({...leak, check: 'hangs', rule: 'service-hangs'})).toBe('services');
   expect(phaseOf({check: 'linearizability', rule: 'stale-read', atUs: 5}, ended)).toBe('history');
 });
 

@@ -99,11 +99,18 @@ export function lastPhaseOf({
   finding,
 }: Pick<FailedRun, 'engine' | 'record' | 'finding'>): RunOptions['lastPhase'] {
   const mayBeOfExamination = finding.atEvent === undefined && finding.atUs === record.statistics.simulatedUs;
-  if (engine.program === 'model' || mayBeOfExamination) return undefined;
+  if (engine.program === 'model') return undefined;
+  if (mayBeOfExamination) return finding.rule === 'service-hangs' ? 'services' : undefined;
   const isHealed = record.timeline.some((event) => event.kind === 'phase' && event.phase === 'heal');
   const hasEndedRun =
     (checkNamed(finding.check).harm === 'exit' || finding.step !== undefined) && !isIndependent(finding);
   return hasEndedRun && !isHealed ? 'faults' : 'history';
+}
+
+/** For a run whose passing is evidence. It must recover, and have its history checked. */
+export function lastPhaseOfPass(run: FailedRun): RunOptions['lastPhase'] {
+  const phase = lastPhaseOf(run);
+  return phase === 'faults' ? 'history' : phase;
 }
 
 /** The known bugs that an experiment can switch off. From outside, nothing shows whether a bug took part in a run. */

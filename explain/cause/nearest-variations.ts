@@ -14,7 +14,7 @@ import {runExperiment} from '../repeat/experiments.ts';
 import {endingWith, hasOneAudit, neighboursOf, withChangedCalls} from '../shrink/audit-calls.ts';
 import {allOf, type Change} from '../shrink/plan-changes.ts';
 import {withEachCall} from '../shrink/request-changes.ts';
-import {type FailedRun, findingLike, lastPhaseOf} from './failure.ts';
+import {type FailedRun, findingLike, lastPhaseOfPass} from './failure.ts';
 import {fieldsIn, withoutTrigger} from './triggers.ts';
 
 interface Variation {
@@ -78,7 +78,7 @@ export function passingVariations(
   const {engine, plan, seed, plant, finding, record} = run;
   const isOfAudit = finding.check === 'audit' && hasOneAudit(plan);
   const all = isOfAudit ? ofAudit(transcript, record.members) : ofListed(plan, rpc ?? '', record.members);
-  const lastPhase = lastPhaseOf(run) && 'history';
+  const lastPhase = lastPhaseOfPass(run);
   // Another failure can end a run before this one would show, which is no pass.
   const passes = (changed: Plan, one: number): boolean => {
     if (budget.isSpent) return false;

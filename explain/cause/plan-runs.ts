@@ -10,7 +10,7 @@ import {type Budget, costOf} from '../repeat/budget.ts';
 import type {Experiment, Observed} from '../repeat/experiments.ts';
 import {runExperiment} from '../repeat/experiments.ts';
 import type {Diagnosis, FailedRun} from './failure.ts';
-import {findingLike, isHidden, lastPhaseOf, switchableBugs} from './failure.ts';
+import {findingLike, isHidden, lastPhaseOfPass, switchableBugs} from './failure.ts';
 import {movedPlan} from './other-release.ts';
 import type {OwnCondition} from './own-condition.ts';
 import {conditionOfAll} from './own-condition.ts';
@@ -47,8 +47,7 @@ const RESULTS = new WeakMap<Plan, Map<string, Result>>();
 export function findingsOf(run: PlanRun, difference: Difference = {}, untilEvent?: number): Result {
   const results = RESULTS.getOrInsertComputed(run.plan, () => new Map<string, Result>());
   const {move, fixes = [], isWithoutPlant} = difference;
-  // A run that passes must show that it has, so only the examination can be saved.
-  const lastPhase = 'finding' in run && lastPhaseOf(run) !== undefined ? 'history' : undefined;
+  const lastPhase = 'finding' in run ? lastPhaseOfPass(run) : undefined;
   const wholeKey = [run.seed, lastPhase, isWithoutPlant ? undefined : run.plant, move?.from, move?.to, ...fixes].join();
   const cutKey = `${wholeKey} until ${untilEvent}`;
   const known = results.get(wholeKey) ?? results.get(cutKey);

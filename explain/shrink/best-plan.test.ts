@@ -5,6 +5,7 @@ import {parsePlan} from '../../scenarios/plan/plan.ts';
 import {runPlan} from '../../scenarios/plan/run-plan.ts';
 import {UNLIMITED} from '../repeat/budget.ts';
 import {BestPlan} from './best-plan.ts';
+import {shrinkOnTrust} from './on-trust.ts';
 import {set} from './plan-changes.ts';
 
 const plan = parsePlan({planVersion: 1, cluster: {release: '3.6.0', memberCount: 1}, traffic: {keyCount: 9}}, 'test');
@@ -84,15 +85,13 @@ test('a plan that fails for another reason is rejected', () => {
   expect([search.attempt(keys(1)), search.best.plan]).toEqual([false, plan]);
 });
 
-test('on trust, a change takes one run with a new seed, and a result that fails rarely is undone', () => {
-  const {search, seeds} = searchOf((keyCount) => keyCount > 1 || seeds.length === 1);
-  const shrinksTo = (keyCount: number): boolean =>
-    search.onTrust(
-      () => {
-        seeds.length = 0;
-        expect([search.attempt(keys(keyCount)), seeds.length, seeds.includes(1)]).toEqual([true, 1, false]);
-      },
-      () => search.isReliable,
-    );
-  expect([shrinksTo(5), shrinksTo(1), search.best.plan.traffic.keyCount]).toEqual([true, false, 5]);
+test('on trust, a change takes one run, and only those from the one that makes the failure rare are undone', () => {
+  const lucky = new Set([3, 2]);
+  const {search, seeds} = searchOf((keyCount) => keyCount > 3 || lucky.delete(keyCount));
+  const end = shrinkOnTrust(search, 1, () => {
+    for (const keyCount of [7, 5, 3, 2]) expect(search.attempt(keys(keyCount))).toBe(true);
+    expect(new Set([1, ...seeds]).size).toBe(5);
+  });
+  expect([end, search.best.plan.traffic.keyCount]).toEqual(['undone', 5]);
+  expect(shrinkOnTrust(search, 1, () => search.attempt(keys(4)))).toBe('finished');
 });

@@ -10,8 +10,9 @@ import type {Plan} from '../../scenarios/plan/plan.ts';
 import {validPlan} from '../../scenarios/plan/valid-plan.ts';
 import {Budget, costOf} from '../repeat/budget.ts';
 import type {Change} from './plan-changes.ts';
-import {differenceOf, hasSameSchedule, lacksAid, partsOf} from './plan-differences.ts';
+import {differenceOf, hasSameSchedule, lacksAid, partsOf, sendsFewerTimes} from './plan-differences.ts';
 import {withoutEmptyRepeat} from './plan-moves.ts';
+import {failureUsOf} from './run-size.ts';
 
 /** Runs the plan with the seed. Returns the record if it fails in the same way. A run with more events than `eventCountMax` does not count. */
 export type Trial = (plan: Plan, seed: number, eventCountMax?: number) => RunRecord | undefined;
@@ -120,9 +121,6 @@ const RETRY_SHARE = 0.5;
 const FEW_OPERATIONS = 20;
 
 const operationsOf = ({record}: Witness): number => record.statistics.operationCount;
-/** The time of the first violation. */
-export const failureUsOf = ({findings, statistics}: RunRecord): number =>
-  Math.min(statistics.simulatedUs, ...findings.flatMap(({kind, atUs}) => (kind === 'violation' ? (atUs ?? []) : [])));
 /** With repetitions, the shortest run is the one that needs the fewest of them. */
 const lengthOf = (run: Witness): number =>
   run.plan.repeat === undefined ? operationsOf(run) : failureUsOf(run.record);
@@ -142,6 +140,7 @@ export class BestPlan {
   private share = 1;
   private spareCost = 0;
   private readonly samples = new WeakMap<Plan, Sample>();
+  private readonly accepted: Witness[] = [];
   private readonly twice = new WeakMap<Plan, boolean>();
   private readonly tried = new Set<string>();
   /** By what a change has set: the size of the plan with which it did not work. */
@@ -183,6 +182,7 @@ export class BestPlan {
     if (plan.repeat === undefined && operationsOf(best) > this.operationsMax) return false;
     if (this.limits.hasCause?.(plan, best.record) === false) return false;
     this.rejected.delete(difference);
+    if (this.seeds === 'one new') this.accepted.push(best);
     this.best = best;
     this.witnesses = [best, ...others];
     this.frequency = found.frequency;
@@ -206,16 +206,15 @@ export class BestPlan {
     this.withSeeds('new', work);
   }
 
-  /**
-   * Most failures come with every seed, and confirming each change would triple the cost. So each attempt of `work` takes
-   * a single run with a new seed, and only the result is confirmed. False: it was not, and the changes are undone.
-   */
-  onTrust(work: () => void, isConfirmed: () => boolean): boolean {
-    const {best, witnesses, frequency} = this;
+  /** Each attempt of `work` takes a single run with a new seed. See on-trust.ts. Returns the plans that it has accepted. */
+  onTrust(work: () => void): Witness[] {
+    const known = this.accepted.length;
     this.withSeeds('one new', work);
-    if (isConfirmed()) return true;
-    Object.assign(this, {best, witnesses, frequency});
-    return false;
+    return this.accepted.slice(known);
+  }
+
+  returnTo(earlier: Witness): void {
+    Object.assign(this, {best: earlier, witnesses: [earlier], frequency: 'unknown'});
   }
 
   private withSeeds(seeds: Seeds, work: () => void): void {
@@ -229,7 +228,8 @@ export class BestPlan {
   private runNewSeeds(plan: Plan): Found | undefined {
     const witnesses: Witness[] = [];
     // Runs with repetitions cost more, and more repetitions can make up for a change that was accepted by luck.
-    const usual = this.seeds === 'one new' ? 1 : plan.repeat === undefined ? WITNESSES : WITNESSES - 1;
+    const isTrusted = this.seeds === 'one new' && !sendsFewerTimes(plan, this.best.plan);
+    const usual = isTrusted ? 1 : plan.repeat === undefined ? WITNESSES : WITNESSES - 1;
     const wanted = lacksAid(plan, this.best.plan) ? WITNESSES_WITHOUT_AID : usual;
     for (let passes = 0; witnesses.length < wanted;) {
       const run = this.run(plan, this.newSeed++, 'once');

@@ -4,6 +4,7 @@
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import type {BestPlan} from './best-plan.ts';
 import {makeReliable} from './make-reliable.ts';
+import {shrinkOnTrust} from './on-trust.ts';
 import {fitRepetitions, repeatEnd} from './repeat-end.ts';
 import {callsOf} from './request-changes.ts';
 
@@ -30,11 +31,8 @@ const TURNS: readonly Turn[] = [
   {reliable: 0.45, removal: 0.7},
   {reliable: 0.8, removal: 0.92},
 ];
-/** Here each removal comes first. The first turn leaves enough to begin again. */
-const TURNS_ON_TRUST: readonly Turn[] = [
-  {removal: 0.6, reliable: 0.65},
-  {removal: 0.88, reliable: 0.92},
-];
+/** The first leaves enough for the other phases, if its changes are undone. */
+const SHARES_ON_TRUST = [0.6, 0.9];
 const REPEATING_SHARE = 0.6;
 const REPEATED_CUTS_SHARE = 0.7;
 const TURNS_OF_REPEATED: readonly Turn[] = [
@@ -84,19 +82,9 @@ export class ListedPhases {
       removals.removeSubjects();
       removals.removeAll();
     };
-    for (const shares of TURNS_ON_TRUST) {
-      let isFinished = false;
-      const isConfirmed = search.onTrust(
-        () => {
-          isFinished = search.within(shares.removal, remove);
-        },
-        () => {
-          search.within(shares.reliable, () => makeReliable(search, removals.endUs()));
-          return !search.seemsNarrow;
-        },
-      );
-      if (!isConfirmed) return false;
-      if (isFinished) return true;
+    for (const share of SHARES_ON_TRUST) {
+      const end = shrinkOnTrust(search, share, remove);
+      if (end !== 'unfinished') return end === 'finished';
     }
     search.isEarly = true;
     return true;

@@ -7,9 +7,10 @@ import type {RunRecord} from '../../history/run-record.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import {isRepeated, repetitionAt} from '../../scenarios/plan/repetitions.ts';
 import {mainFinding} from '../cause/failure.ts';
-import {type BestPlan, failureUsOf, type Witness} from './best-plan.ts';
+import type {BestPlan, Witness} from './best-plan.ts';
 import {withPinnedFunctions} from './pin-functions.ts';
 import {allOf, type Change, electionUsOf, SLOW_FSYNC_US, set, withoutTheRest} from './plan-changes.ts';
+import {failureUsOf} from './run-size.ts';
 import {
   eventOf,
   isCrash,

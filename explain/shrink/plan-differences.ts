@@ -32,3 +32,8 @@ export function differenceOf(plan: Plan, changed: Plan): string {
     .filter((field) => !before.has(field))
     .join();
 }
+
+/** The same calls, but some of them less often. A race then has fewer chances, which a single run does not show. */
+export const sendsFewerTimes = ({requests}: Plan, before: Plan): boolean =>
+  apiCallsOf(requests).length === apiCallsOf(before.requests).length &&
+  requestCountOf(requests) < requestCountOf(before.requests);

@@ -3,11 +3,12 @@
 // most seeds, and can then be shrunk like any other. This file chooses such a plan, and the number of its repetitions.
 
 import {repetitionAt, repetitionCountOf} from '../../scenarios/plan/repetitions.ts';
-import {type BestPlan, failureUsOf, type Witness} from './best-plan.ts';
+import type {BestPlan, Witness} from './best-plan.ts';
 import {withSlowDisk} from './make-reliable.ts';
 import type {Change} from './plan-changes.ts';
 import {withRepetitionCount} from './plan-moves.ts';
 import {repeatingPlans} from './repeating-plans.ts';
+import {failureUsOf} from './run-size.ts';
 import {eventOf} from './without-chance.ts';
 
 /** So many failures are expected in all repetitions of one run. Then 19 of 20 seeds fail. */

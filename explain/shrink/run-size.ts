@@ -55,3 +55,7 @@ function sizeOfAudit(record: RunRecord): RunSize {
     requests: operations.length + calls.length + watches.length,
   };
 }
+
+/** The time of the first violation. */
+export const failureUsOf = ({findings, statistics}: RunRecord): number =>
+  Math.min(statistics.simulatedUs, ...findings.flatMap(({kind, atUs}) => (kind === 'violation' ? (atUs ?? []) : [])));

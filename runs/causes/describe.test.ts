@@ -3,12 +3,12 @@ import {expect, test, vi} from 'vitest';
 import {AcceptedFailures} from '../results/accepted-failures.ts';
 import {NO_STATE} from '../state/state.ts';
 import {fakeLines, fakeSpec, STALE} from '../testing/fake-shards.ts';
+import {BASELINE, madeUpCampaign} from '../testing/made-up-campaign.ts';
 import {CampaignCauses} from './campaign-causes.ts';
 import {factsOf, reportedCause} from './describe.ts';
-import {nameOfFinding} from './names.ts';
-import {FirstLooks} from './first-looks.ts';
-import {BASELINE, madeUpCampaign} from '../testing/made-up-campaign.ts';
 import {entriesOf} from './entries.ts';
+import {FirstLooks} from './first-looks.ts';
+import {nameOfFinding} from './names.ts';
 
 test('with a baseline, a cause keeps the name of its finding, and the deliberate defect has its own', () => {
   const baseline = {build: {sha256: 'a'}, release: '3.4.20', replaces: '3.4.20', changed: []};

@@ -18,7 +18,12 @@ export function copiedFirstPage(
   const newPath: NewPath = (place, file) => (place === own ? join(target, file) : undefined);
   try {
     rmSync(target, {recursive: true, force: true});
-    copyMoved(join(from, own), target, newPath, [page, record, RECORD_FILE].map((file) => posix.basename(file)));
+    copyMoved(
+      join(from, own),
+      target,
+      newPath,
+      [page, record, RECORD_FILE].map((file) => posix.basename(file)),
+    );
   } catch (error) {
     if (error instanceof Error && 'syscall' in error) return undefined;
     throw error;

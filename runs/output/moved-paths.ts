@@ -22,7 +22,8 @@ const SOURCE_IN_RECORD = /("path": ?"plan:|"scenario": ?")((?:[^"\\]|\\.)*)"/g;
 export function copyMoved(from: string, to: string, newPath: NewPath, only?: readonly string[]): void {
   makeFolder(to);
   for (const entry of readdirSync(from, {withFileTypes: true}))
-    if (entry.isFile() && only?.includes(entry.name) !== false) copyFile(join(from, entry.name), join(to, entry.name), newPath);
+    if (entry.isFile() && only?.includes(entry.name) !== false)
+      copyFile(join(from, entry.name), join(to, entry.name), newPath);
 }
 
 /** It does not matter which command has the paths. */

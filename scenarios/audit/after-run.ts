@@ -9,14 +9,15 @@ import type {AuditedCluster} from './auditor.ts';
 import {AuditorAfterRun, Untestable} from './auditor-after-run.ts';
 import {PART_TABLE, type Stage} from './part-table.ts';
 
-export function* auditAfterRun(examining: Examining, cluster: AuditedCluster): Fiber<void> {
+/** `isShort`: only the services are used. */
+export function* auditAfterRun(examining: Examining, cluster: AuditedCluster, isShort = false): Fiber<void> {
   const {site, result, begin} = examining;
   const auditor = new AuditorAfterRun(examining, cluster);
   begin('the use of its services');
   yield* awaitStalls(site);
   result.findings.push(...(yield* makeParts(auditor, 'first')));
   // A service that hangs also keeps its goroutines, and can hold up a shutdown.
-  if (result.findings.length > 0) return auditor.end();
+  if (result.findings.length > 0 || isShort) return auditor.end();
   auditor.leftOutAs = 'duties';
   yield* auditor.ifPossible(whileWithoutAlarm(auditor, result));
   auditor.end();

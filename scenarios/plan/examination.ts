@@ -50,7 +50,7 @@ interface EndedRun {
 }
 
 /** The members can have several releases. A part that depends on one asks for that of its member. */
-function scriptOf(run: EndedRun, examining: Examining): Fiber<void> {
+function scriptOf(run: EndedRun, examining: Examining, isShort: boolean): Fiber<void> {
   const {env, port, members} = examining.site;
   const voters = votersOf(members);
   const cluster = run.audited({
@@ -59,7 +59,7 @@ function scriptOf(run: EndedRun, examining: Examining): Fiber<void> {
     running: () => voters,
     perform: (step) => run.operator.perform(env, step),
   });
-  return auditAfterRun(examining, cluster);
+  return auditAfterRun(examining, cluster, isShort);
 }
 
 const withLeftOut = (record: RunRecord, names: readonly LeftOutName[]): RunRecord => ({
@@ -67,8 +67,13 @@ const withLeftOut = (record: RunRecord, names: readonly LeftOutName[]): RunRecor
   leftOut: leftOutOf([...(record.leftOut ?? []).map(({name}) => name), ...names]),
 });
 
-/** `play` lets the time pass. */
-export function examined(judged: RunRecord, run: EndedRun, play: <T>(phases: Phases<T>) => T): RunRecord {
+/** `play` lets the time pass. `isShort`: only the services are used. */
+export function examined(
+  judged: RunRecord,
+  run: EndedRun,
+  play: <T>(phases: Phases<T>) => T,
+  isShort: boolean,
+): RunRecord {
   const {port, processes} = run;
   if (processes === undefined) return judged;
   const isAtRest = judged.settled !== undefined && passesOtherwise(judged) && (port.unsupported ?? []).length === 0;
@@ -78,7 +83,7 @@ export function examined(judged: RunRecord, run: EndedRun, play: <T>(phases: Pha
   // The recorder goes on writing into its lists.
   const {plan, ...evidence} = judged;
   const before = structuredClone(evidence);
-  const {findings, leftOut, repeated} = play(processes.examine((examining) => scriptOf(run, examining)));
+  const {findings, leftOut, repeated} = play(processes.examine((examining) => scriptOf(run, examining, isShort)));
   // Each later run of this plan, as on the baseline or on a fix, then repeats the same actions.
   const record = {...judged, ...before, plan: repeated.length === 0 ? plan : {...plan, repeatedActions: repeated}};
   const atEnd = findings.map(({atEvent: _, ...found}) => ({...found, atUs: record.statistics.simulatedUs}));

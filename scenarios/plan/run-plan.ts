@@ -66,10 +66,10 @@ export interface RunOptions extends RunOrigin {
   /** The same for a virtual time. */
   readonly untilUs?: number | undefined;
   /**
-   * For a run that only looks for one failure. `history`: its processes are not examined. `faults`: it also ends when
-   * its faults and steps do, and its history is then not checked.
+   * For a run that only looks for one failure. `services`: its examination ends with their use. `history`: it has no
+   * examination. `faults`: it also ends when its faults and steps do, and its history is then not checked.
    */
-  readonly lastPhase?: 'faults' | 'history' | undefined;
+  readonly lastPhase?: 'faults' | 'history' | 'services' | undefined;
   /** Records each step of the members, for a picture. */
   readonly steps?: StepRecording;
   readonly transcript?: Transcript;
@@ -138,10 +138,11 @@ function runOn(port: SimulatedCluster, plan: Plan, options: RunOptions): RunOutc
       digest: digestOf(digest, port.recorder),
     },
   );
+  const isShort = options.lastPhase === 'services';
   // The examination removes the data that `inspect` wants to see.
-  const mayExamine = options.inspect === undefined && options.lastPhase === undefined && isWanted();
+  const mayExamine = options.inspect === undefined && (options.lastPhase === undefined || isShort) && isWanted();
   const goesOn = (): boolean => run.members.findings.length === 0 && run.processes?.busy.hasFinding() !== true;
-  const record = mayExamine ? examined(judged, run, (phases) => playSimulated(phases, port, goesOn)) : judged;
+  const record = mayExamine ? examined(judged, run, (phases) => playSimulated(phases, port, goesOn), isShort) : judged;
   if (options.inspect === undefined) for (const {disk} of world.machines) disk.discard();
   else options.inspect(world);
   return {record: withSmallLimits(record, plan), trace: trace.lines, acts: port.acts, operator: run.operator};
