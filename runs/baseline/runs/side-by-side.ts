@@ -14,7 +14,7 @@ type Fields = ReadonlyMap<string, string>;
 
 const ROWS_MAX = 18;
 /** An audit sends a few more requests after a wrong result. */
-const LAST_RESPONSES = 8;
+const LAST_RESPONSES = 12;
 const RESULT = 'the result';
 /** Protobuf does not tell these from a field that is absent. */
 const DEFAULTS: readonly (string | undefined)[] = [undefined, '""', '0', 'false', '"0000000000000000"'];
