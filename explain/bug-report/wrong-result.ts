@@ -45,10 +45,9 @@ export interface Trial {
 
 /**
  * A timeout can be bad luck, and so can all that follows from it. After one, only an exit is wrong, unless the failure
- * is an outage.
+ * is an outage, or is that error.
  */
 export function firstWrongResult({actions, correct, results}: Trial, finding: Finding): WrongResult | undefined {
-  const isOutage = checkNamed(finding.check).harm === 'outage';
   let [isInStep, isIsolated] = [true, false];
   for (const [index, got] of results.entries()) {
     const [action, right] = [actions[index], correct[index]];
@@ -59,12 +58,21 @@ export function firstWrongResult({actions, correct, results}: Trial, finding: Fi
       continue;
     }
     if (action === undefined || (right?.kind !== 'ok' && right?.kind !== 'rejected')) continue;
-    const isDown = got.kind === 'exited' || got.kind === 'broken' || (got.kind === 'unavailable' && isOutage);
+    const isDown = got.kind === 'exited' || got.kind === 'broken' || isOutageOf(finding, got);
     isInStep &&= got.kind !== 'unavailable';
     const expected = (isDown || isInStep) && got.kind !== 'skipped' ? missedIn(got, right) : undefined;
     if (expected !== undefined && canBe(finding, action, {expected, got})) return {index, got, expected};
   }
   return undefined;
+}
+
+/** A member gives up later than a script does, so its timeout is no response there. */
+function isOutageOf({check, message, ...finding}: Finding, got: Result): boolean {
+  if (got.kind !== 'unavailable') return false;
+  // A case that a call has ended has its error as the message.
+  const error = finding.error ?? (check === 'expectation' ? message : undefined);
+  const isSame = error !== undefined && (got.error.includes(error) || error.includes('timed out'));
+  return isSame || checkNamed(check).harm === 'outage';
 }
 
 /** What the result lacks of the right one; undefined: nothing. */

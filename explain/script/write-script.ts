@@ -1,7 +1,7 @@
 // explain/script/write-script.ts: makes a script from the transcript of a run. Calls that overlapped follow each
 // other in the order of their responses, and only those faults remain that a shell can cause.
 
-import {onlyReads, rpcNameOf, serviceOf} from '../../base/rpcs.ts';
+import {canChange, onlyReads, rpcNameOf, serviceOf} from '../../base/rpcs.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {
   RawConnection,
@@ -31,6 +31,8 @@ const PAUSE_US_MIN = 50_000;
 
 /** Reads of users go through the log, and those of leases to the leader, so a script treats them like writes. */
 const isPlainRead = (rpc: string): boolean => onlyReads(rpc) && !['Auth', 'Lease'].includes(serviceOf(rpc));
+const isFailedChangeOfMembers = ({method, failure}: TranscribedCall): boolean =>
+  failure !== undefined && canChange(rpcNameOf(method), 'members');
 /** They name files or addresses of the simulated machines. */
 const FLAGS_OF_MACHINES = /-file$|-urls$|tls|cert|^discovery|^auth-token$|^log-outputs?$|^logger$/;
 
@@ -97,7 +99,9 @@ class ScriptWriter {
       ...this.leadership(initial, timed[0]?.endUs ?? 0),
       ...(this.proxy === undefined ? [] : [{do: 'start-proxy', through: this.proxy, members: initial} as const]),
     ];
-    let lastUs = timed[0]?.beginUs ?? 0;
+    // etcd rejects a change of members for a while after the start, and one that has failed in the run is not repeated.
+    const needsAge = this.runner === 'shell' && calls.some(isFailedChangeOfMembers);
+    let lastUs = needsAge ? 0 : (timed[0]?.beginUs ?? 0);
     for (const {beginUs, endUs, write} of timed) {
       const span = this.runner === 'plan' ? {span: {beginUs, endUs}} : {};
       actions.push(...pauseOf(beginUs - lastUs), ...write().map((action) => ({...action, ...span})));
