@@ -24,6 +24,7 @@ import {withShownFrames} from '../story/go-stack.ts';
 import type {Seen} from '../story/seen.ts';
 import {storyOf} from '../story/tell.ts';
 import {throughLines} from '../story/through.ts';
+import {answerRace} from './answer-race.ts';
 import {actionsOf, dependsOnTiming, type FailingScript, failingScript} from './failing-script.ts';
 import {goName} from './go-literal.ts';
 import {MAIN_FILE, mainWithClient, PLAIN_MAIN} from './go-package.ts';
@@ -148,11 +149,8 @@ function stepsOf(record: RunRecord, transcript: Transcript, finding: Finding): F
   const onLeftData = leftDataScript(record, transcript, finding);
   const isRace = otherFaultsIn(record, finding).every((kind) => FAULTS_OF_TIMING.includes(kind));
   if (onLeftData !== undefined || !isRace) return onLeftData;
-  return raceScript(
-    actionsOf(record, transcript, finding, finding.atUs ?? Number.POSITIVE_INFINITY),
-    transcript,
-    finding,
-  );
+  const actions = actionsOf(record, transcript, finding, finding.atUs ?? Number.POSITIVE_INFINITY);
+  return raceScript(actions, transcript, finding) ?? answerRace(actions, record, finding);
 }
 
 interface Subject {

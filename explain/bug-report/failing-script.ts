@@ -66,6 +66,17 @@ const withKnownFlags = (spec: StartSpec): StartSpec => ({
   flags: splitUnsimulated(spec.release, spec.flags).simulated,
 });
 
+/** The model that gives the right results. */
+export const referenceFor = (record: RunRecord, needsFixes: boolean): Stage => ({
+  specOf: virtualEngineOf(record).program === 'binary' ? withKnownFlags : undefined,
+  isReference: true,
+  fixes: needsFixes ? fixableBugsIn(record.releases) : [],
+});
+
+/** Each is played when it is asked for. */
+export const correctRuns = (actions: readonly Action[], stage: Stage): IteratorObject<Result[]> =>
+  CORRECT_RUNS.values().map((pause, at) => playScript(withPauses(actions, pause), stage, at + 1));
+
 /** What the run has done until that time. */
 export function actionsOf(record: RunRecord, transcript: Transcript, finding: Finding, untilUs: number): Action[] {
   const through = needsIntermediary(withBlame(finding, record.blamed)) ? throughIn(record) : undefined;
@@ -76,8 +87,7 @@ export function actionsOf(record: RunRecord, transcript: Transcript, finding: Fi
 export function failingScript(record: RunRecord, transcript: Transcript, finding: Finding): FailingScript | undefined {
   const engine = virtualEngineOf(record);
   const failing = {engine, ...(record.plant !== undefined && {defects: findPlant(record.plant).defects})};
-  const trials = new Trials(failing, finding, new Budget(explanationEvents(engine)));
-  const specOf = engine.program === 'binary' ? withKnownFlags : undefined;
+  const trials = new Trials(failing, finding, explanationEvents(engine));
   // With all fixes, the model differs from a binary in more than its defect. So it is only the second choice.
   const fixes = fixableBugsIn(record.releases);
   const isOfKnownBug = engine.program === 'model' && record.plant === undefined;
@@ -87,8 +97,7 @@ export function failingScript(record: RunRecord, transcript: Transcript, finding
   for (const untilUs of ends)
     for (const actions of candidatesOf(actionsOf(record, transcript, finding, untilUs), finding))
       for (const needsFixes of choices) {
-        const correct = {specOf, isReference: true, fixes: needsFixes ? fixes : []};
-        const script = trials.shortest(withProbes(actions, finding), correct);
+        const script = trials.shortest(withProbes(actions, finding), referenceFor(record, needsFixes));
         if (script !== undefined)
           return {...script, needsFixes, sign: engine.program === 'binary' ? crashSignOf(finding) : undefined};
       }
@@ -118,14 +127,17 @@ const SELDOM_NEEDED: readonly ((action: Action, correct: Result | undefined, las
 class Trials {
   private readonly failing: Stage;
   private readonly finding: Finding;
+  private readonly events: number;
   private readonly budget: Budget;
   /** By script and seed. The failing members are the dear ones, and they do not depend on what is expected. */
   private readonly played = new Map<string, readonly Result[]>();
 
-  constructor(failing: Stage, finding: Finding, budget: Budget) {
+  /** `events`: for the search of a form that fails, and once more for shrinking it. */
+  constructor(failing: Stage, finding: Finding, events: number) {
     this.failing = failing;
     this.finding = finding;
-    this.budget = budget;
+    this.events = events;
+    this.budget = new Budget(events);
   }
 
   shortest(actions: readonly Action[], correct: Stage): Omit<FailingScript, 'needsFixes'> | undefined {
@@ -146,9 +158,9 @@ class Trials {
   /** The script up to its first wrong result. With `like`, only that result of the last action will do. */
   private find(actions: readonly Action[], stage: Stage, like?: Found): Found | undefined {
     const runs: Result[][] = [];
-    for (const [at, pause] of CORRECT_RUNS.entries()) {
-      runs.push(playScript(withPauses(actions, pause), stage, at + 1));
-      if (like !== undefined && runs[at]?.at(-1)?.kind !== like.expected.kind) return undefined;
+    for (const results of correctRuns(actions, stage)) {
+      runs.push(results);
+      if (like !== undefined && results.at(-1)?.kind !== like.expected.kind) return undefined;
     }
     const correct = actions.map((_, at) => commonResult(runs.map((results) => results[at])));
     const found: (WrongResult & {readonly seed: number})[] = [];
@@ -176,7 +188,8 @@ class Trials {
   }
 
   private shrunk(first: Found, stage: Stage): Found {
-    const {budget} = this;
+    // Forms that have not failed can have spent the other one.
+    const budget = new Budget(this.events);
     let best = first;
     const attempt = (actions: readonly Action[]): void => {
       if (!budget.isSpent && !isDeepStrictEqual(actions, best.actions)) best = this.find(actions, stage, best) ?? best;

@@ -7,6 +7,7 @@ import {CALL_US, EVENTS_US, MOVED, PATIENCE_US, PROXY} from '../script/script.ts
 import {GO_CLIENT_HELPERS} from './go-client-helpers.ts';
 import {GO_FAULT_HELPERS} from './go-fault-helpers.ts';
 import {GO_HTTP_HELPERS} from './go-http-helpers.ts';
+import {GO_RACE_HELPERS} from './go-race-judges.ts';
 import {GO_TLS_HELPERS} from './go-tls.ts';
 
 const seconds = (us: number): string => `${us / SECOND_US}*time.Second`;
@@ -330,7 +331,7 @@ func (c *OwnCluster) watch(name string, pairs ...string) *OwnStream {
 	c.t.Cleanup(cancel)
 	client, err := pb.NewWatchClient(c.conn(name)).Watch(ctx, grpc.WaitForReady(false))
 	require.NoError(c.t, err)
-	s := &OwnStream{client: client, cancel: cancel, created: make(chan struct{}, 1)}
+	s := &OwnStream{client: client, cancel: cancel, created: make(chan struct{}, 1000)}
 	go func() {
 		defer close(s.created)
 		for resp, err := client.Recv(); err == nil; resp, err = client.Recv() {
@@ -412,6 +413,7 @@ func (s *OwnStream) lines(hasHeaders bool) []string {
 export const GO_HELPERS: readonly (readonly [call: string, code: string])[] = [
   ...GO_CLIENT_HELPERS,
   ...GO_FAULT_HELPERS,
+  ...GO_RACE_HELPERS,
   ...GO_HTTP_HELPERS,
   ...GO_TLS_HELPERS,
   ['c.useProgram(', USE_PROGRAM],

@@ -18,6 +18,7 @@ import {idOf} from '../script/script.ts';
 import {eventsFact, factsOf} from './facts.ts';
 import {PROMISES} from './go-client-helpers.ts';
 import {mainWithClient} from './go-package.ts';
+import {JUDGES} from './go-race-judges.ts';
 import {goTest} from './go-test.ts';
 import {tlsScript} from './tls-script.ts';
 
@@ -188,6 +189,7 @@ function ofClientAndConnections() {
       call('KV/Put', {}, {binds: {variable: revision, path: ['header', 'revision']}}),
       call('KV/Compact', {revision}),
     ]),
+    ...Object.keys(JUDGES).map((judge) => script([{...call('KV/RangeStream', {key: 'a'}), do: 'judge', judge}])),
     script([connect, call('KV/Range', {})]),
   ];
 }

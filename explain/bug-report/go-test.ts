@@ -24,6 +24,7 @@ import {demandedAt, type FailingScript} from './failing-script.ts';
 import {PROMISES} from './go-client-helpers.ts';
 import {GO_CLUSTER, GO_HELPERS, GO_IMPORTS} from './go-helpers.ts';
 import {goBytes, goMessage, goName, goTemplate, goText, goVariable, packageOf} from './go-literal.ts';
+import {JUDGES} from './go-race-judges.ts';
 import {TlsWriter} from './go-tls.ts';
 import {initialClusterOf, machinesOf, memberFlags, programsOf} from './member-flags.ts';
 import type {Result} from './play-script.ts';
@@ -94,7 +95,11 @@ class BodyWriter {
       const own =
         at < actions.length - 1
           ? this.linesOf(action, demandedAt(this.script, at)?.kind === 'ok' ? {kind: 'ok', facts: []} : undefined)
-          : ['', `t.Log(${goText(VERDICT_BEGINS)})`, ...this.linesOf(action, expected)];
+          : [
+              '',
+              ...(action.do === 'judge' ? [] : [`t.Log(${goText(VERDICT_BEGINS)})`]),
+              ...this.linesOf(action, expected),
+            ];
       return own.map((line) => (roundsAt >= 0 && at > roundsAt && line !== '' ? `\t${line}` : line));
     });
     const relay = actions.some((action) => action.do === 'cut') ? ['cutLinks := c.relay()'] : [];
@@ -142,6 +147,8 @@ class BodyWriter {
         ];
       case 'burst':
         return this.burst(action);
+      case 'judge':
+        return this.judge(action);
       case 'rounds':
         return [`for range ${action.count} {`];
       case 'no-crash':
@@ -250,6 +257,20 @@ class BodyWriter {
     ];
   }
 
+  private judge(action: ActionOf<'judge'>): string[] {
+    const body = [
+      `req := ${goMessage('RangeRequest', action.request)}`,
+      ...JUDGES[action.judge](callOf(action, 'ctx', 'conn', 'req')),
+    ];
+    return [
+      `complaint := c.overAndOver(${this.receiverOf(action)}, []string{${metadataOf(action).join(', ')}}, func(ctx context.Context, conn *grpc.ClientConn) (string, error) {`,
+      ...body.map((line) => `\t${line}`),
+      '})',
+      `t.Log(${goText(VERDICT_BEGINS)})`,
+      'require.Empty(t, complaint)',
+    ];
+  }
+
   private burst(action: ActionOf<'burst'>): string[] {
     const {count, counted, request, timeoutUs = CALL_US} = action;
     const turn = counted === undefined ? {} : {[counted]: {$: 'lease', name: `${request[counted]} + turn`}};
@@ -330,9 +351,14 @@ const STREAM_HELPERS: Readonly<Record<string, string>> = {
 };
 
 /** `context` and `connection`: Go expressions. */
-function callOf({rpc, request}: Request, context: string, connection: string): string {
+function callOf(
+  {rpc, request}: Request,
+  context: string,
+  connection: string,
+  message = goMessage(requestTypeOf(rpc), request),
+): string {
   const [service = '', method] = rpc.split('/');
-  const [helper, message] = [STREAM_HELPERS[rpc], goMessage(requestTypeOf(rpc), request)];
+  const helper = STREAM_HELPERS[rpc];
   return helper === undefined
     ? `${packageOf(service)}.New${service}Client(${connection}).${method}(${context}, ${message})`
     : `c.${helper}(${context}, ${connection}, ${message})`;

@@ -8,14 +8,16 @@ import {onBuilds} from '../../history/engine.ts';
 import {finding} from '../../history/findings/finding.ts';
 import {parsePlan} from '../../scenarios/plan/plan.ts';
 import {runPlan} from '../../scenarios/plan/run-plan.ts';
+import {mainFinding} from '../cause/failure.ts';
 import {bugReportOf} from './bug-report.ts';
 import {tried} from './report-files.ts';
 
 const path = findRealBinaries().get('3.5.16');
+const old = findRealBinaries().get('3.3.25');
 const named = (name) => ({who: 'named', names: [name]});
 const callAt = (atUs, name, rpc, request) => ({atUs, target: named(name), calls: [{op: 'call', rpc, request}]});
 
-function recordOf(parts) {
+function recordOf(parts, binary = path) {
   const plan = parsePlan({
     planVersion: 1,
     cluster: {release: '3.5.16', memberCount: 3},
@@ -23,7 +25,7 @@ function recordOf(parts) {
     safetyUs: 3_500_000,
     ...parts,
   });
-  return runPlan(plan, {seed: 1, engine: onBuilds(findBuilds([{path, place: path}]))}).record;
+  return runPlan(plan, {seed: 1, engine: onBuilds(findBuilds([{path: binary, place: binary}]))}).record;
 }
 
 describe.runIf(path !== undefined && isFullSweep)('on a binary', {timeout: 600_000}, () => {
@@ -43,3 +45,27 @@ describe.runIf(path !== undefined && isFullSweep)('on a binary', {timeout: 600_0
     expect([failing.shownCount > 0, failing.passedCount]).toEqual([true, 0]);
   });
 });
+
+test.runIf(old !== undefined && isFullSweep)(
+  'a write that a single member has lost, as in etcd #14370',
+  {timeout: 600_000},
+  async () => {
+    const parts = {
+      cluster: {release: '3.3.25', memberCount: 1},
+      exemptions: false,
+      requests: [
+        callAt(2_000_000, 'm1', 'KV/Put', {key: 'a', value: 'kept'}),
+        callAt(2_510_000, 'm1', 'KV/Put', {key: 'a', value: 'lost'}),
+      ],
+      faults: [
+        {kind: 'stall-disk', atUs: 2_500_000, durationUs: 100_000, target: named('m1')},
+        {kind: 'power-off', atUs: 2_560_000, durationUs: 100_000, target: named('m1')},
+      ],
+    };
+    const record = recordOf(parts, old);
+    const report = bugReportOf(record, mainFinding(record), 'small.json');
+    expect(report.script.text).toContain(`(.kvs[0].value // "") == "${btoa('lost')}"`);
+    const {failing} = (await tried(report, undefined, {seconds: 300})).confirmation;
+    expect([failing.shownCount > 0, failing.passedCount]).toEqual([true, 0]);
+  },
+);

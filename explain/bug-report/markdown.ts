@@ -200,7 +200,7 @@ function basisOf({actions, rate}: FailingScript): string {
   if (rate !== undefined) return `In the simulation, these steps fail in ${rate.failedCount} of ${rate.runCount} runs.`;
   if (actions[0]?.do === 'secure') return 'It makes new certificates, and sends only the request that has failed.';
   return actions.some((action) => action.do === 'unpack')
-    ? 'It contains the data directory as the faults of the simulated run have left it, so only a fix of the start makes it pass.'
+    ? 'It contains the data directory as the faults of the simulated run have left it, so it cannot show a fix of how those files are written.'
     : 'This is a race. The simulation has forced it; these steps leave it to chance, and repeat it.';
 }
 

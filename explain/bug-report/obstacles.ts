@@ -22,7 +22,11 @@ export function obstacleIn(record: RunRecord, {starts, calls}: Transcript, findi
     return 'it is your program that has failed';
   if (isRace(finding)) return 'a data race shows in no response';
   const isSeen =
-    finding.rpc !== undefined || finding.rule === 'shutdown-hangs' || finding.rule in PROMISES || crashSignOf(finding);
+    finding.rpc !== undefined ||
+    finding.rule === 'events-against-api' ||
+    finding.rule === 'shutdown-hangs' ||
+    finding.rule in PROMISES ||
+    crashSignOf(finding);
   if (checkNamed(finding.check).needs === 'functions' && !isSeen)
     return 'they compare only responses, and this failure needs a look at the process';
   if (record.excerpt !== undefined || calls.filter(({host}) => host !== 'status').length > CALLS_MAX)

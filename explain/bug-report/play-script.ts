@@ -1,5 +1,6 @@
 // explain/bug-report/play-script.ts: executes a script in the simulation, as its Go test does with real members.
 
+import {gunzipSync} from 'node:zlib';
 import {must} from '../../base/assert.ts';
 import type {Env} from '../../base/env/env.ts';
 import {after, condition, type Fiber, Signal, select, sleepUs, until} from '../../base/env/fiber.ts';
@@ -153,9 +154,13 @@ class Player {
       case 'isolate':
         this.links.isolate(action.isOn);
         return action.isOn ? DONE : this.play({do: 'await', member: PROXY});
+      case 'unpack':
+        for (const {path, size, packed} of action.files)
+          port.files.write(action.member, path, Buffer.concat([gunzipSync(Buffer.from(packed, 'base64'))], size));
+        return DONE;
+      case 'judge':
       case 'secure':
       case 'attempt':
-      case 'unpack':
       case 'load':
       case 'rounds':
       case 'no-crash':

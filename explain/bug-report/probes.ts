@@ -3,7 +3,7 @@
 
 import {textOf} from '../../cluster/protocol/generator/bindings.ts';
 import type {Finding} from '../../history/findings/finding.ts';
-import {type Action, type ActionOf, PROXY, type Request, type Start, type Variable} from '../script/script.ts';
+import {type Action, type ActionOf, PROXY, type Request, rpcOf, type Start, type Variable} from '../script/script.ts';
 import {PROMISES} from './go-client-helpers.ts';
 import {isAboutHeaders} from './watch-complaints.ts';
 
@@ -41,7 +41,7 @@ export function withProbes(actions: readonly Action[], finding: Finding): Action
     {do: 'start', starts: [...running.values()]},
   ];
   let stream = Math.max(0, ...actions.map((action) => (action.do === 'watch' ? action.stream : 0)));
-  const states = (): Action[] => members.flatMap((member) => stateOf(member, calls, ++stream, finding));
+  const states = (): Action[] => members.flatMap((member) => stateOf(member, calls, ++stream, finding.rpc));
   const healing: Action[] = actions.some((action) => action.do === 'cut') ? [{do: 'cut', links: []}] : [];
   const probes = [...healing, ...states(), ...restart, ...states()];
   // The state of the members says nothing about a proxy.
@@ -59,8 +59,24 @@ export function withProbes(actions: readonly Action[], finding: Finding): Action
   ];
 }
 
-/** `stream`: a number that no other probe has. */
-function stateOf(member: string, calls: readonly ActionOf<'call'>[], stream: number, {rpc: failed}: Finding): Action[] {
+/** With the wait and the login that it needs after these actions. */
+export function readOfAllKeys(member: string, actions: readonly Action[]): Action[] {
+  const state = stateOf(
+    member,
+    actions.filter((action) => action.do === 'call'),
+    0,
+    undefined,
+  );
+  return state.slice(1, state.findIndex((action) => rpcOf(action) === 'KV/Range') + 1).map(asProbe);
+}
+
+/** `stream`: a number that no other probe has. `failed`: the RPC of the finding. */
+function stateOf(
+  member: string,
+  calls: readonly ActionOf<'call'>[],
+  stream: number,
+  failed: string | undefined,
+): Action[] {
   const leases = calls.flatMap(({rpc, request, binds}) =>
     rpc === 'Lease/LeaseGrant' ? (binds?.variable ?? request['ID'] ?? []) : [],
   );

@@ -3,6 +3,7 @@
 import {expect, test} from 'vitest';
 import {MODEL} from '../../history/engine.ts';
 import {idOf} from '../script/script.ts';
+import {answerRace} from './answer-race.ts';
 import {raceScript} from './race-script.ts';
 import {shellScript} from './shell-script.ts';
 
@@ -44,6 +45,14 @@ test('a partition that has lasted until the crash ends in each round', () => {
   expect(steps.slice(1, 4)).toEqual(['for round in $(seq 10); do', '  cut_links m1-m2', '  cut_links']);
 });
 
-test('a wrong answer gets no such script, because nothing would judge the responses', () => {
-  expect(raceScript(BEFORE, {calls: []}, {...CRASH, check: 'serializable-read'})).toBeUndefined();
+test('a wrong answer gets a race only if something can judge the responses', () => {
+  const wrong = {check: 'serializable-read', operations: [1]};
+  const kindsFor = (request, finding = wrong) =>
+    answerRace([...BEFORE, call('m1', 'KV/Put', {key: 'a'})], {operations: [{id: 1, request}]}, finding)?.actions.map(
+      (action) => action.judge ?? action.do,
+    );
+  expect(raceScript(BEFORE, {calls: []}, {...CRASH, ...wrong})).toBeUndefined();
+  expect(kindsFor({kind: 'range', key: 'a'})).toEqual(['start', 'call', 'load', 'one revision']);
+  expect(kindsFor({kind: 'put', key: 'a'})).toBeUndefined();
+  expect(kindsFor({kind: 'put'}, {rule: 'prev-kv-missing'})).toEqual(['start', 'load', 'previous pair']);
 });

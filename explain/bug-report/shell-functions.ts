@@ -185,7 +185,9 @@ export function unpackFunction({member, files}: ActionOf<'unpack'>): string {
 }
 
 function attemptCountOf(script: FailingScript): number {
-  const hasRounds = script.actions.some((action) => action.do === 'rounds' && action.count > 1);
+  const hasRounds = script.actions.some(
+    (action) => (action.do === 'rounds' && action.count > 1) || action.do === 'judge',
+  );
   return hasRounds || !dependsOnTiming(script) ? ATTEMPTS : ATTEMPTS_FOR_RACE;
 }
 

@@ -201,6 +201,7 @@ class ShellWriter {
     switch (action.do) {
       case 'start':
         return this.start(action, isLast);
+      case 'judge':
       case 'burst':
       case 'isolate':
       case 'connect':

@@ -10,7 +10,7 @@ import {PROMISES} from './go-client-helpers.ts';
 export function comparable(actions: readonly Action[], {rule}: Finding): readonly Action[] {
   const [member] = actions.find((action) => action.do === 'start-proxy')?.members ?? [];
   if (member === undefined) return actions;
-  const answered = inIsolation(actions, (call, at) => pastProxy(call, member, at));
+  const answered = inIsolation(withLateWatches(actions), (call, at) => pastProxy(call, member, at));
   const plain = rule === 'watch-id-replaced' ? answered : answered.map(withoutWatchId);
   // The package leasing writes keys of its own, so a revision means another moment there.
   const hasOwnRevisions = clientIn(actions)?.through.flags?.['package'] === 'leasing' && !(rule in PROMISES);
@@ -23,6 +23,21 @@ export function onlyOwnCalls(actions: readonly Action[]): readonly Action[] {
   const isKept = (action: Action): boolean =>
     !unmissed.has(action) || (action.do !== 'sleep' && !('rpc' in action && action.member !== PROXY));
   return actions.some((action) => action.do === 'start-proxy') ? actions.filter(isKept) : actions;
+}
+
+/** An isolated proxy creates a watch only when it is connected again, and so must the model. */
+function withLateWatches(actions: readonly Action[]): Action[] {
+  let waiting: Action[] | undefined;
+  return actions.flatMap((action) => {
+    if (action.do === 'isolate') {
+      const late = waiting ?? [];
+      waiting = action.isOn ? late : undefined;
+      return action.isOn ? [action] : [action, ...late];
+    }
+    if (waiting === undefined || !('stream' in action)) return [action];
+    waiting.push(action);
+    return [];
+  });
 }
 
 /** Replaces each call that is made while the proxy is isolated. */

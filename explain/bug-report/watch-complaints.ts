@@ -1,6 +1,7 @@
 // explain/bug-report/watch-complaints.ts: which difference in what watches have delivered is the failure of a rule. A stream
 // can differ from the model's in several ways at once, above all behind a proxy.
 
+import type {Finding} from '../../history/findings/finding.ts';
 import type {RuleName} from '../../history/findings/rules.ts';
 
 /** Both are lines of eventsFact(). */
@@ -35,10 +36,17 @@ const COMPLAINTS: Readonly<Partial<Record<RuleName, Complaint>>> = {
   'event-missed-in-revision': lacksEvent,
   'event-below-start': (right, got) => more(withoutPrevious(got), withoutPrevious(right), EVENT),
   'prev-kv-missing': (right, got) => more(right, got, /, was /) && !lacksEvent(right, got),
+  'events-against-api': (right, got) => more(got, right, EVENT),
   'prev-kv-not-requested': (right, got) => more(got, right, /, was /),
 };
 
+/** The comparison with the committed entries has one rule for all fields, and names the field in its detail. */
+export const watchRuleOf = ({rule, detail}: Finding): RuleName =>
+  rule === 'events-against-api' && detail === 'events.prevKv' ? 'prev-kv-missing' : rule;
+
 export const isAboutWatches = (rule: RuleName): boolean => rule in COMPLAINTS;
+
+export const isAboutMissedEvents = (rule: RuleName): boolean => COMPLAINTS[rule] === lacksEvent;
 
 /** The lines of its watches then have the revision in the header of `created`. */
 export const isAboutHeaders = (rule: RuleName): boolean => rule.startsWith('revision-') && isAboutWatches(rule);

@@ -43,3 +43,28 @@ test('an isolated proxy owes no events', () => {
   const trial = {actions, correct: [events(), events(CREATED, PUT)], results: [events(), events(CREATED)]};
   expect(firstWrongResult(trial, {check: 'protocol', rule: 'event-never-delivered'})).toBeUndefined();
 });
+
+test('a compaction may end a watch that has lasted through an isolation', () => {
+  const actions = [
+    {do: 'watch', stream: 1},
+    ...[true, false].map((isOn) => ({do: 'isolate', isOn})),
+    {do: 'events', stream: 1},
+  ];
+  const before = [events(), events(), events()];
+  const trial = {
+    actions,
+    correct: [...before, events(CREATED, PUT)],
+    results: [...before, events(CREATED, 'watch 0: compacted at revision 3')],
+  };
+  expect(firstWrongResult(trial, {check: 'watch-compaction', rule: 'watch-compacted-needlessly'})).toBeUndefined();
+});
+
+test('an error that may pass is wrong only if it is the finding', () => {
+  const trial = {
+    actions: [{do: 'call'}],
+    correct: [events()],
+    results: [{kind: 'unavailable', error: 'etcdserver: unhealthy cluster'}],
+  };
+  const indexFor = (message) => firstWrongResult(trial, {check: 'expectation', rule: 'case-failed', message})?.index;
+  expect(['etcdserver: unhealthy cluster', 'another error'].map(indexFor)).toEqual([0, undefined]);
+});

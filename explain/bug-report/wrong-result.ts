@@ -3,12 +3,12 @@
 import {isDeepStrictEqual} from 'node:util';
 import {checkNamed} from '../../history/findings/checks.ts';
 import type {Finding} from '../../history/findings/finding.ts';
-import {type Action, rpcOf} from '../script/script.ts';
+import {type Action, type ActionOf, rpcOf} from '../script/script.ts';
 import {type Fact, pathText} from './facts.ts';
 import {PROMISES} from './go-client-helpers.ts';
 import {isRepeatedWrite} from './lost-response.ts';
 import type {Result} from './play-script.ts';
-import {isAboutWatches, showsRule} from './watch-complaints.ts';
+import {isAboutMissedEvents, isAboutWatches, showsRule, watchRuleOf} from './watch-complaints.ts';
 
 /** More would bury what is wrong. */
 const FACTS_MAX = 12;
@@ -52,6 +52,7 @@ export function firstWrongResult({actions, correct, results}: Trial, finding: Fi
   for (const [index, got] of results.entries()) {
     const [action, right] = [actions[index], correct[index]];
     if (action?.do === 'isolate') isIsolated = action.isOn;
+    if (action?.do === 'events' && !isAboutMissedEvents(finding.rule) && isResumed(actions, index)) continue;
     // An isolated proxy owes nothing.
     if (isIsolated && got.kind !== 'exited') {
       isInStep &&= got.kind !== 'unavailable';
@@ -64,6 +65,13 @@ export function firstWrongResult({actions, correct, results}: Trial, finding: Fi
     if (expected !== undefined && canBe(finding, action, {expected, got})) return {index, got, expected};
   }
   return undefined;
+}
+
+/** After an isolation, a compaction may rightly have ended its watches, or have taken their previous pairs. */
+function isResumed(actions: readonly Action[], index: number): boolean {
+  const {stream} = actions[index] as ActionOf<'events'>;
+  const opened = actions.findIndex((action) => action.do === 'watch' && action.stream === stream);
+  return actions.slice(opened, index).some((action) => action.do === 'isolate' && action.isOn);
 }
 
 /** A member gives up later than a script does, so its timeout is no response there. */
@@ -102,7 +110,10 @@ function canBe(finding: Finding, action: Action, {expected, got}: Omit<WrongResu
   if (isRepeatedWrite(finding)) return action.isProbe === true && hasHigherVersion(expected, got);
   if (check === 'hangs') return got.kind === 'unavailable' && rpcOf(action) === rpc;
   if (isAboutWatches(rule) || action.do === 'events')
-    return action.do === 'events' && showsRule(rule, linesIn(expected), linesIn(got));
+    return action.do === 'events' && showsRule(watchRuleOf(finding), linesIn(expected), linesIn(got));
+  if (check === 'api-reference' && rpcOf(action) !== rpc) return false;
+  if (rule === 'request-not-rejected') return expected.kind === 'rejected' && expected.error === error;
+  if (rule === 'response-against-api') return expected.kind === 'ok' && got.kind === 'ok';
   if (got.kind === 'rejected' && error !== undefined) return got.error.includes(error) || error.includes(got.error);
   return rpc === undefined || action.isProbe === true || [rpc, undefined].includes(rpcOf(action));
 }

@@ -138,6 +138,8 @@ export type Action = {
   | {readonly do: 'unpack'; readonly member: string; readonly files: readonly LeftFile[]}
   /** For a race: several clients send it over and over, until the script ends. */
   | ({readonly do: 'load'} & Request)
+  /** For a race: several clients make this read, or watch its key, over and over, and each result must have that. */
+  | ({readonly do: 'judge'; readonly judge: 'previous pair' | 'every event' | 'one revision'} & Request)
   /** For a race: all later actions are done so many times. */
   | {readonly do: 'rounds'; readonly count: number}
   /** For a race: no log has a crash with these words. */
