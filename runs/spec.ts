@@ -59,6 +59,8 @@ export const SPEC_SCHEMA = z.object({
       build: TESTED_BUILD,
       /** The builds with which it is compared, the newest first. It also has those that are missing. */
       earlier: z.array(TESTED_BUILD),
+      /** Why the oldest of the missing ones cannot be used, without a full stop. */
+      whyLacking: z.string().optional(),
       /** Since the last night. `located`: `baseline.changed` has all of it. */
       change: z.enum(['none', 'located', 'unknown']),
       /** The entries of `Etcdsim-Accept` in the commits since the earlier builds. */

@@ -9,7 +9,7 @@ import {checkoutOf} from '../../cluster/engines/binary/driver/etcd-checkout.ts';
 import {functionsOf} from '../../cluster/engines/binary/etcd-functions.ts';
 import {carriedAccepts} from '../../commands/pull-request/carried-accepts.ts';
 import {type Change, readChange} from '../../commands/pull-request/change.ts';
-import {type Build, buildsIn, nameOfBuild, type PlanOverride} from '../../history/overrides.ts';
+import {type Build, buildsIn, idOfBuild, nameOfBuild, type PlanOverride} from '../../history/overrides.ts';
 import {BUILD_NAME, type BuildName} from '../../runs/baseline/change/change.ts';
 import {readDiff} from '../../runs/baseline/change/source-diff.ts';
 import type {CampaignSpec} from '../../runs/spec.ts';
@@ -56,17 +56,21 @@ export async function earlierBuildsOf(night: Night): Promise<EarlierBuilds | und
   const kept = ofOtherNights.length > 0 ? ofOtherNights : stored.filter((one) => one.key !== key);
   const listed = kept.filter((one) => one.key !== key);
   const notes: string[] = [];
-  const made = builder === undefined ? listed : await withLackingBuilds(listed, {...night, builder}, notes);
+  const made: readonly ListedBuild[] =
+    builder === undefined ? listed : await withLackingBuilds(listed, {...night, builder}, notes);
   // Nothing that reaches the binary may have changed since the release.
-  const others = made.filter((one) => one.key !== key);
+  const others = made.filter((one) => (one.keyOfMade ?? one.key) !== key);
   if (!mayExecute && others.length > 0)
     notes.push(`the earlier builds in ${state} are executed only with --state or --fail-on regression`);
   const builds: EarlierBuild[] = [];
+  const lacks: string[] = [];
   for (const one of mayExecute ? others : []) {
     const found = await openBuild(state, one, tested);
-    if (typeof found === 'string') notes.push(`not comparing with etcd ${nameOfBuild(one.build)}: ${found}`);
+    if (typeof found === 'string')
+      lacks.push(`the earlier build ${idOfBuild(nameOfBuild(one.build))} cannot be used: ${found}`);
     else builds.push({...found, replaces, name: testedBuildOf(one)});
   }
+  notes.push(...lacks);
   const [newest] = builds;
   const isSameBuild = kept[0]?.key === key;
   const since = (build: BuildName | undefined): Change | undefined => changeSince(build, checkout, notes);
@@ -82,6 +86,7 @@ export async function earlierBuildsOf(night: Night): Promise<EarlierBuilds | und
   const past = {
     build: {...BUILD_NAME.parse({...tested, commit}), key},
     earlier: mayExecute ? others.map(testedBuildOf) : [],
+    ...(lacks.length > 0 && {whyLacking: lacks.at(-1)}),
     change: isSameBuild ? ('none' as const) : kindOfChange(baseline, tested, newest?.name.key === kept[0]?.key),
     accepts,
   };

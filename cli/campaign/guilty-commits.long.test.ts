@@ -51,10 +51,15 @@ describe.runIf(GOOD && BAD && isFullSweep)('a night with --build', () => {
     expect(regressionIn(merged)).toMatchObject({without: {commit: commits.before}, commit: commits.guilty});
   });
 
-  test('is undecided if the commit to compare with does not build', () => {
+  test('is undecided if the commit to compare with does not build, until it does', () => {
     const {commits, night} = newNights();
-    const {status, stdout} = night(commits.merge, '--build', 'grep -q v1.1.0 go.mod; sh build.sh');
-    expect([status, stdout]).toEqual([3, expect.stringMatching(/not comparing with .* failed with exit code 1/)]);
+    const {status, stdout} = night(commits.merge, '--build', 'grep -q v1.1.0 go.mod; sh build.sh', '--json');
+    const why = expect.stringMatching(/cannot be used: .* failed with exit code 1/);
+    expect([status, JSON.parse(stdout).causes]).toMatchObject([3, [{age: {comparison: {why}}}]]);
+    // Another file, so that the state has an earlier build, and that one has the bug.
+    const second = night(commits.merge, '--build', 'sh build.sh; echo >>bin/etcd', '--json');
+    expect(second.status, second.stderr).toBe(1);
+    expect(regressionIn(second)).toMatchObject({without: {commit: commits.released, version: '3.5.16'}});
   });
 
   test.each([

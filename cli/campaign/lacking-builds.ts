@@ -5,7 +5,7 @@ import {InputError} from '../../base/input-error.ts';
 import {sha256Of} from '../../cluster/engines/binary/build-file.ts';
 import {shortHash} from '../../reports/campaign/guilty-commit.ts';
 import {BUILD_NAME} from '../../runs/baseline/change/change.ts';
-import {branchPointOf, UNSHALLOW} from '../../runs/bisect/history.ts';
+import {branchPointOf, isAncestor, UNSHALLOW} from '../../runs/bisect/history.ts';
 import {folderOfBuild, type KeptBuild, keyOfBuild} from '../../runs/state/kept-builds.ts';
 import {useBuilt} from '../options/build-option.ts';
 import type {NightBuilder} from './night-builder.ts';
@@ -13,6 +13,8 @@ import type {NightBuilder} from './night-builder.ts';
 export interface ListedBuild extends KeptBuild {
   /** The path of etcd, if tonight's campaign has built it. */
   readonly made?: string;
+  /** By the hashes of that build. Its `key` stays the same from night to night, although another Go makes other files. */
+  readonly keyOfMade?: string;
   /** Why there is no file that may be executed. */
   readonly whyLacking?: string;
 }
@@ -30,16 +32,16 @@ export async function withLackingBuilds(
   {state, mayExecute, builder}: Night,
   notes: string[],
 ): Promise<ListedBuild[]> {
-  if (listed.length === 0) return branchPointFrom(builder, notes);
   const builds: ListedBuild[] = [];
   for (const one of listed) {
     const isAtHand = mayExecute && sha256Of(join(folderOfBuild(state, one.key), 'etcd')) === one.build.sha256;
     builds.push(isAtHand ? one : await madeAgain(one, builder));
   }
-  return builds;
+  const oldest = listed.at(-1);
+  const commit = oldest === undefined ? onlyBranchPoint(builder, notes) : branchPointBefore(oldest, builder);
+  return commit === undefined ? builds : [...builds, await buildOfBranchPoint(commit, builder)];
 }
 
-/** It keeps its key, by which the state knows it, although another Go makes another file. */
 async function madeAgain(one: KeptBuild, builder: NightBuilder): Promise<ListedBuild> {
   const {commit} = one.build;
   if (commit === undefined) return {...one, whyLacking: 'its file cannot be used, and it names no commit to build'};
@@ -53,25 +55,35 @@ async function madeAgain(one: KeptBuild, builder: NightBuilder): Promise<ListedB
 }
 
 /** Throws InputError. */
-async function branchPointFrom(builder: NightBuilder, notes: string[]): Promise<ListedBuild[]> {
-  const {root, head, isShallow} = builder.checkout;
+function onlyBranchPoint({checkout: {root, head, isShallow}}: NightBuilder, notes: string[]): string | undefined {
   const commit = branchPointOf(root, head);
   // A job that keeps no state would otherwise pass every night.
   if (commit === undefined && isShallow)
     throw new InputError(`--build: the state has no earlier build to compare with, and ${UNSHALLOW}`);
-  if (commit === undefined) {
-    notes.push('warning: there is no earlier build, and the checkout has no tag of a release; fetch the tags');
-    return [];
-  }
-  notes.push(`the state has no earlier build, so it takes ${shortHash(commit)}, where the newest release branched off`);
+  notes.push(
+    commit === undefined
+      ? 'warning: there is no earlier build, and the checkout has no tag of a release; fetch the tags'
+      : `the state has no earlier build, so it takes ${shortHash(commit)}, where the newest release branched off`,
+  );
+  return commit;
+}
+
+/** With a state too, or a regression that the first night has missed would count as an old bug in the second. */
+function branchPointBefore({build}: KeptBuild, {checkout: {root, head}}: NightBuilder): string | undefined {
+  const commit = branchPointOf(root, head);
+  if (commit === undefined || build.commit === undefined) return undefined;
+  return isAncestor(root, commit, build.commit) && !isAncestor(root, build.commit, commit) ? commit : undefined;
+}
+
+async function buildOfBranchPoint(commit: string, builder: NightBuilder): Promise<ListedBuild> {
+  const listed = {key: commit, night: ''};
   try {
     const made = await builder.earlier(commit);
     const {build} = await useBuilt({file: made});
-    return [{key: keyOfBuild(build), build: BUILD_NAME.parse({...build, commit}), night: '', made}];
+    return {...listed, build: BUILD_NAME.parse({...build, commit}), made, keyOfMade: keyOfBuild(build)};
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     // It is listed like a lost build, so that the night runs and fills the state, but its new causes stay undecided.
-    const build = {sha256: commit, version: 'without a build', commit};
-    return [{key: commit.slice(0, 12), build, night: '', whyLacking: error.message}];
+    return {...listed, build: {sha256: commit, version: 'unknown', commit}, whyLacking: error.message};
   }
 }

@@ -197,7 +197,8 @@ function ageOf(entry: Entry, {past}: CampaignSpec): ReportedCause['age'] {
   const isSameBuild = past?.change === 'none';
   if (age?.verdict === 'undecided' && isUndated(entry)) {
     const isEarlier = age.isTried && (age.isEarlier || status === 'open' || isSameBuild);
-    return {verdict: 'undecided', comparison: age.comparison, isEarlier};
+    const lack = age.isTried || past?.whyLacking === undefined ? undefined : notCompared(past.whyLacking);
+    return {verdict: 'undecided', comparison: lack ?? age.comparison, isEarlier};
   }
   const isOld = age?.verdict === 'old' || (age === undefined && isSameBuild);
   return status === 'new' && !isDifferenceEntry(entry) && isOld ? {verdict: 'old'} : undefined;

@@ -22,6 +22,8 @@ export class Timeline {
       const at = indexIn(builds, idOf(build));
       // A build comes again if its successor is reverted.
       const isInPlace = newer !== undefined && at >= 0 && at < indexIn(builds, idOf(newer));
+      // One that did not build has had no version and no hash.
+      if (isInPlace && builds[at]?.version !== build.version) builds[at] = build;
       if (!isInPlace && at >= 0) builds.splice(at, 1);
       if (!isInPlace) builds.splice(newer === undefined ? builds.length : indexIn(builds, idOf(newer)), 0, build);
       newer = build;
