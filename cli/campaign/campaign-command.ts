@@ -88,10 +88,12 @@ async function campaign(
   const {out} = given;
   // Real members that wait for a core or a disk miss their timeouts.
   const threadCount = parseJobs(given.jobs, given.realTime.length === 0 ? undefined : 1);
+  // Builds take minutes, so a damaged state is refused before them.
+  const wholeState = readState(given.state);
   const builder = NightBuilder.of(given, () => mayCampaignUseDriver(names, given));
   const wanted = await wantedCampaign(names, {...given, builder});
   const tonight = wanted.specFor(undefined);
-  const state = publicView(readState(given.state), tonight);
+  const state = publicView(wholeState, tonight);
   const carried = [...(accepted ?? []), ...(tonight.past?.accepts ?? [])];
   const build = tonight.past && Object.values(buildsIn(tonight.overrides) ?? {}).at(-1);
   const earlier = {state, build, accepted: readAccepted(given.accept, carried), ...failOnOf(given, tonight, state)};

@@ -7,7 +7,7 @@ import {type Change, readChange} from '../../commands/pull-request/change.ts';
 import {shortHash} from '../../reports/campaign/guilty-commit.ts';
 import {logLine} from '../../reports/campaign/log-line.ts';
 import {keepBuild} from '../../runs/baseline/build-copies.ts';
-import {commitOf, isAncestor, UNSHALLOW} from '../../runs/bisect/history.ts';
+import {checkoutAt, commitOf, isAncestor, UNSHALLOW} from '../../runs/bisect/history.ts';
 import {type BuildCommand, type Source, Worktree} from '../../runs/bisect/worktree.ts';
 import {type BuildGiven, buildCommandOf, requireBuildOptions} from '../options/build-option.ts';
 
@@ -37,6 +37,7 @@ export class NightBuilder {
       throw new InputError('--build and --baseline cannot be combined; `pull-request` builds a change and its base');
     if (given.realTime.length > 0)
       throw new InputError('--build and --real-time cannot be combined: builds are compared on the virtual clock');
+    checkoutAt(process.cwd());
     requireFolder(given.out, '--out');
     return new NightBuilder(given, needsDriver());
   }

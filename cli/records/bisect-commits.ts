@@ -54,14 +54,21 @@ export async function seekCommit(
   const atStart = await question.judge(from, 'step');
   // The build that fails has shown how many runs the other one needs.
   if (!hadRate && judge.hasRate) atEnd = await question.judge(to, 'step');
+  if (atStart === 'unknown' && atEnd === 'unknown' && question.whyOver() === undefined) {
+    const [ofEnd, ofStart] = [await builds.of(to), await builds.of(from)];
+    if (typeof ofEnd === 'string' && typeof ofStart === 'string') throw new InputError(ofEnd);
+  }
   if (atStart === 'unknown' || atEnd === 'unknown')
     return none(
       question.whyOver() ??
         `${shortHash(atEnd === 'unknown' ? to : from)} gives no answer; choose other ends with --git-range`,
     );
   if (atStart === atEnd) {
-    const verb = atEnd === 'present' ? 'have' : 'lack';
-    return none(`both ${shortHash(from)} and ${shortHash(to)} ${verb} the failure; choose other ends with --git-range`);
+    const [verb, advice] =
+      atEnd === 'present'
+        ? ['have', 'an older commit']
+        : ['lack', 'a commit that has it, such as that of the recorded binary'];
+    return none(`both ${shortHash(from)} and ${shortHash(to)} ${verb} the failure; begin --git-range with ${advice}`);
   }
   const sought = atEnd === 'present' ? 'brought' : 'fixed';
   return {sought, ...(await findCommit({repository, from, to, sought, ...question}))};

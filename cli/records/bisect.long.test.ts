@@ -68,6 +68,8 @@ describe.runIf(GOOD && BAD)('the failure of a binary', () => {
     const between = (range) => etcdsim('bisect', record, ...BUILD, '--git-range', range);
     expect(between('v3.5.0..main')).toMatchObject(ended(/no commit is named: both \w+ and \w+ lack the failure/));
     expect(between(`${commits.before}^..${commits.merge}`)).toMatchObject(ended(/no commit is named: \w+ gives no/));
+    const unbuilt = etcdsim('bisect', record, '--build', 'false', '--git-range', 'v3.5.0..main');
+    expect(unbuilt).toMatchObject({status: 2, stderr: expect.stringMatching(/etcdsim: .*failed with exit code 1/)});
     expect(between('main..v3.5.0')).toMatchObject({status: 2, stderr: expect.stringContaining('older one comes')});
   });
 });

@@ -11,10 +11,14 @@ export interface Checkout {
 }
 
 /** Throws InputError. */
-export const checkoutAt = (folder: string): Checkout => ({
-  root: git(folder, ['rev-parse', '--show-toplevel']),
-  prefix: git(folder, ['rev-parse', '--show-prefix']),
-});
+export function checkoutAt(folder: string): Checkout {
+  try {
+    return {root: git(folder, ['rev-parse', '--show-toplevel']), prefix: git(folder, ['rev-parse', '--show-prefix'])};
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    throw new InputError(`--build needs a git checkout of etcd as the current folder; ${error.message}`);
+  }
+}
 
 export const commitOf = (repository: string, ref: string): string | undefined =>
   askGit(repository, ['rev-parse', '--verify', '--quiet', '--end-of-options', `${ref}^{commit}`]);
