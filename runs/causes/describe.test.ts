@@ -4,6 +4,7 @@ import {AcceptedFailures} from '../results/accepted-failures.ts';
 import {NO_STATE} from '../state/state.ts';
 import {fakeLines, fakeSpec, STALE} from '../testing/fake-shards.ts';
 import {BASELINE, madeUpCampaign} from '../testing/made-up-campaign.ts';
+import {stateOfVersion1} from '../trials/version-1.ts';
 import {CampaignCauses} from './campaign-causes.ts';
 import {factsOf, reportedCause} from './describe.ts';
 import {entriesOf} from './entries.ts';
@@ -28,7 +29,16 @@ test('a stored severity falls if the same finding has got a lower one, and not f
   const name = nameOfFinding(refused, 'swarm');
   const own = {name, runs: [], counts: [{like: {finding: refused, findingName: name, releases: []}, count: 1}]};
   const severityAfter = (stored) => {
-    const earlier = {name, title: '', check: 'audit', severity: 'data', findingNames: [name], ...stored};
+    const cause = {
+      name,
+      formerNames: [],
+      title: '',
+      check: 'audit',
+      certainty: 'unknown',
+      severity: 'data',
+      findingNames: [name],
+    };
+    const [earlier] = stateOfVersion1(() => []).parse({causes: [{...cause, ...stored}], nights: []}).causes;
     return factsOf({name, own, resembling: [], earlier}).severity;
   };
   expect([{}, {findingNames: [name, 'stale-read']}, {severity: 'security'}].map(severityAfter)).toEqual([

@@ -10,7 +10,7 @@ import {componentOf} from '../../history/findings/component.ts';
 import {isIndependent, isSeenThrough} from '../../history/findings/independent.ts';
 import {assertionOf} from '../../history/findings/same-failure.ts';
 import {type Severity, worstOf} from '../../history/findings/severities.ts';
-import {isNameOfVulnerability, severityOfCheck} from '../../history/findings/severity.ts';
+import {isNameOfVulnerability} from '../../history/findings/severity.ts';
 import {releasesIn} from '../../library/file/release-range.ts';
 import {baselinePagePath} from '../../reports/baseline/baseline-page.ts';
 import type {BaselineComparison, ReportedCause} from '../../reports/campaign/campaign-report.ts';
@@ -29,7 +29,6 @@ import type {Manifest} from '../output/manifest.ts';
 import type {AcceptedFailures} from '../results/accepted-failures.ts';
 import {isWithheld} from '../secrecy/withhold.ts';
 import {type CampaignSpec, isReview} from '../spec.ts';
-import {storedSeverityOf} from '../state/state.ts';
 import {comparisonOf, isFinal} from '../trials/review.ts';
 import {blamedFinding, severityOfCause} from './culprits.ts';
 import type {Entry} from './entries.ts';
@@ -37,7 +36,7 @@ import {groupsOf, isDifferenceEntry, isUndated} from './entries.ts';
 import type {Alike, Found, KeptRun} from './found.ts';
 import {runCountOf} from './found.ts';
 import {findingNamesOf, KEPT_MAX, shortestFirst} from './groups.ts';
-import {fixesOf, isNameOfFinding, nameOfFinding, printedNameOf, reportedNames} from './names.ts';
+import {fixesOf, nameOfFinding, printedNameOf, reportedNames} from './names.ts';
 import {titleOf, withoutPreamble} from './titles.ts';
 
 /** Where commands are run. */
@@ -86,26 +85,18 @@ function severityOfEntry(entry: Entry, cure: Cure | undefined): Severity {
   const {earlier} = entry;
   const groups = groupsOf(entry);
   if (fixesOf({cure}).some(isNameOfVulnerability)) return 'security';
-  if (groups.length === 0) return storedSeverityOf(must(earlier, 'a cause has a run or a past'));
+  if (groups.length === 0) return must(earlier, 'a cause has a run or a past').severity;
   const stored = earlier?.name === entry.name ? earlier : undefined;
-  // An earlier etcdsim has given it the severity of its check, and the same finding now has its own.
-  const isOutdated =
-    stored !== undefined &&
-    isNameOfFinding(entry.name) &&
-    stored.severity !== 'security' &&
-    stored.severity === severityOfCheck(stored.check) &&
+  const isRankedAgain =
+    stored?.hasSeverityOfCheck === true &&
     stored.findingNames.every((name) => groups.flatMap(findingNamesOf).includes(name));
-  return worstOf([...groups.map(severityOfCause), isOutdated ? undefined : stored?.severity]);
+  return worstOf([...groups.map(severityOfCause), isRankedAgain ? undefined : stored?.severity]);
 }
 
-const isTitleOfBug = (title: string): boolean =>
-  [...KNOWN_BUGS.values()].some((bug) => title === bug.title || title.startsWith(`${bug.title}; `));
-
-/** Only a `proven` bug gives its title to a failure. A state of etcdsim 0.6 or older can have that of a possible one. */
+/** Only a `proven` bug gives its title to a failure. */
 function titleOfEntry(entry: Entry, first: KeptRun | undefined, proven: Cure | undefined): string {
   const {earlier} = entry;
-  const stored =
-    earlier === undefined || (proven === undefined && isTitleOfBug(earlier.title)) ? undefined : earlier.title;
+  const stored = earlier?.title;
   if (first === undefined)
     return stored ?? headline(checkNamed(must(earlier, 'a cause has a run or a past').check).title).title;
   // A title that readers know stays.

@@ -8,7 +8,7 @@ import {symptomOf} from '../../history/findings/same-failure.ts';
 import {causeText} from '../../reports/campaign/cause-words.ts';
 import {reasonText} from '../../reports/campaign/words.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
-import {changeState, readState} from '../state/state.ts';
+import {readState} from '../state/state.ts';
 import {attributeAll, bug, fakeFile, fakeLines, fakeSpec, STALE} from '../testing/fake-shards.ts';
 import {AcceptedFailures} from './accepted-failures.ts';
 import {CampaignResults} from './campaign-results.ts';
@@ -258,7 +258,12 @@ test('only a proven bug gives its title to a failure, whatever an older state ha
   const state = newFolder();
   for (const [at, given] of [possible, possible, {}].entries()) {
     expect(night(state, at + 1, given).causes[0].title).not.toContain(title);
-    changeState(state, (old) => ({...old, causes: old.causes.map((one) => ({...one, title, isExplained: true}))}));
+    const old = readState(state);
+    const causes = old.causes.map((one) => ({...one, title, isExplained: true}));
+    writeFileSync(
+      join(state, 'state.json'),
+      JSON.stringify({...old, causes, format: 'etcdsim-state', formatVersion: 1}),
+    );
   }
   expect(readState(state).nights[0].builds).toEqual(['3.4.20']);
 });

@@ -15,7 +15,7 @@ import {TrialTable} from '../trials/table.ts';
 import {executesAny} from './executed-functions.ts';
 import {buildsSince} from './regression-fixed.ts';
 import type {ReplayTask} from './replay.ts';
-import {type EarlierCause, nightsBefore, pastOf, type State, type StoredNight, storedSeverityOf} from './state.ts';
+import {type EarlierCause, nightsBefore, pastOf, type State, type StoredNight} from './state.ts';
 
 interface Campaign {
   readonly out: string;
@@ -45,7 +45,7 @@ export function sparedCauses({state, spec}: Pick<Campaign, 'state' | 'spec'>): E
   const needsRun = (cause: EarlierCause): boolean => {
     const {name, explanation, symptomOf, publicBug} = cause;
     const {verdict} = table.ageOf([name]) ?? {};
-    const isTold = storedSeverityOf(cause) === 'minor' || (symptomOf ?? publicBug) !== undefined;
+    const isTold = cause.severity === 'minor' || (symptomOf ?? publicBug) !== undefined;
     const matters = verdict === 'regression' || !isTold;
     return (
       verdict === 'undecided' ||
@@ -104,7 +104,7 @@ export function replayTasks({out, state, stateFolder = '', spec, local}: Campaig
         kind: 'replay',
         name,
         check,
-        severity: storedSeverityOf(cause),
+        severity: cause.severity,
         small,
         spec,
         local,

@@ -8,9 +8,7 @@ import {isFolder, requireFolder, writeText} from '../../base/host/files.ts';
 import {awaitFolder} from '../../base/host/folder-lock.ts';
 import {readVersioned} from '../../base/host/versioned-file.ts';
 import {InputError} from '../../base/input-error.ts';
-import {programInSymptom} from '../../history/findings/same-failure.ts';
-import {SEVERITIES, type Severity} from '../../history/findings/severities.ts';
-import {severityOfCheck} from '../../history/findings/severity.ts';
+import {SEVERITIES} from '../../history/findings/severities.ts';
 import {TESTED_BUILD} from '../baseline/change/change.ts';
 import {explanationSchema, firstPageSchema, nameSchema, smallCaseSchema} from '../causes/found.ts';
 import {trialSchema} from '../trials/trial.ts';
@@ -27,10 +25,12 @@ const earlierCause = z.object({
   name: nameSchema,
   /** Its names before an experiment found the bug, or before findings had details. */
   formerNames: z.array(nameSchema),
-  title: z.string(),
+  /** Absent: the next run with it gives it one. */
+  title: z.string().optional(),
   check: z.string(),
-  /** Both are absent in the states of etcdsim 0.8.0 and earlier. */
-  severity: z.enum(SEVERITIES).optional(),
+  severity: z.enum(SEVERITIES),
+  /** Its findings were not ranked, so the night that sees them again may lower the severity. */
+  hasSeverityOfCheck: z.boolean().optional(),
   component: z.string().optional(),
   /** The cause of which this one is a duplicate. */
   symptomOf: nameSchema.optional(),
@@ -169,9 +169,4 @@ export function pastOf(names: readonly string[], nights: readonly StoredNight[])
     if (past !== undefined && names.some((name) => resolved.includes(name))) past = {...past, resolvedOn: date};
   }
   return past;
-}
-
-/** An older state has only the check, and the program in the symptom of its reproduction. */
-export function storedSeverityOf({severity, check, small}: EarlierCause): Severity {
-  return severity ?? (programInSymptom(small?.symptom ?? '') === 'grpc-proxy' ? 'minor' : severityOfCheck(check));
 }

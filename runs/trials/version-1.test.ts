@@ -23,7 +23,10 @@ test.each([
     {causes: {bug: 1}, resolved: []},
     {causes: {}, resolved},
   ];
-  const stored = {causes: [{name: 'bug', formerNames: ['former'], ...fields}], nights};
+  const stored = {
+    causes: [{name: 'bug', formerNames: ['former'], title: '', check: 'panic', certainty: 'unknown', ...fields}],
+    nights,
+  };
   const {causes, builds} = stateOfVersion1(() => [B, A]).parse(stored);
   expect({age: ageOf(causes[0].trials, new Timeline(builds, SPEC))}).toMatchObject({age: expected});
 });

@@ -1,7 +1,12 @@
-// runs/trials/version-1.ts: turns the verdicts in version 1 of state.json and causes.json into rows of the table of trials.
+// runs/trials/version-1.ts: converts version 1 of state.json and causes.json, above all their verdicts into rows of the table of trials.
 // No other file knows that form. A verdict stays as it was stored, whatever today's statistics make of its counts.
 import {z} from 'zod';
+import {programInSymptom} from '../../history/findings/same-failure.ts';
+import {SEVERITIES} from '../../history/findings/severities.ts';
+import {severityOfCheck} from '../../history/findings/severity.ts';
+import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {BUILD_NAME, type TestedBuild} from '../baseline/change/change.ts';
+import {isNameOfFinding} from '../causes/names.ts';
 import {keyOfRun} from '../causes/run-key.ts';
 import {fixOn, idOf, LONG_AGO, PRESENCE_OF_VERDICT, pairsSchema, sightingOn, type Trial} from './trial.ts';
 
@@ -80,6 +85,12 @@ const cause = z.looseObject({
   regression: z
     .object({without: BUILD_NAME, first: BUILD_NAME, functions: names, comparison: comparison.optional()})
     .optional(),
+  title: z.string(),
+  check: z.string(),
+  certainty: z.string(),
+  /** Absent up to etcdsim 0.8.0. */
+  severity: z.enum(SEVERITIES).optional(),
+  small: z.looseObject({symptom: z.string()}).optional(),
   isUndated: z.boolean().optional(),
   isUntried: z.boolean().optional(),
 });
@@ -99,6 +110,20 @@ function trialsOfCause({regression, isUndated, isUntried}: StoredCause, last: Te
   return [sightingOn(idOf(last)), ...tried];
 }
 
+/** Up to etcdsim 0.9.0, a refused request has the severity of its check. */
+function severityOf({name, check, severity: stored, small}: StoredCause): object {
+  const ofCheck = severityOfCheck(check);
+  const severity = stored ?? (programInSymptom(small?.symptom ?? '') === 'grpc-proxy' ? 'minor' : ofCheck);
+  const isOfCheck = stored === undefined || (stored === ofCheck && stored !== 'security' && isNameOfFinding(name));
+  return {severity, ...(isOfCheck && {hasSeverityOfCheck: true})};
+}
+
+/** Up to etcdsim 0.6, a failure can have the title of a bug that is only possibly its cause. */
+function titleOf({title, certainty}: StoredCause): string | undefined {
+  const isOfBug = [...KNOWN_BUGS.values()].some((bug) => title === bug.title || title.startsWith(`${bug.title}; `));
+  return isOfBug && certainty !== 'proven' ? undefined : title;
+}
+
 /** `keptBuilds`: those of the same state, the newest first. */
 export const stateOfVersion1 = (keptBuilds: () => readonly TestedBuild[]) =>
   z.looseObject({causes: z.array(cause), nights: z.array(night)}).transform((state) => {
@@ -110,7 +135,12 @@ export const stateOfVersion1 = (keptBuilds: () => readonly TestedBuild[]) =>
     };
     const causes = state.causes.map((one) => {
       const {regression: _, isUndated: _undated, isUntried: _untried, ...rest} = one;
-      return {...rest, trials: isResolved(one) ? [] : trialsOfCause(one, kept[0])};
+      return {
+        ...rest,
+        ...severityOf(one),
+        title: titleOf(one),
+        trials: isResolved(one) ? [] : trialsOfCause(one, kept[0]),
+      };
     });
     const ofRegressions = state.causes.flatMap(({regression}) =>
       regression ? [regression.without, regression.first] : [],
