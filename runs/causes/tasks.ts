@@ -184,8 +184,8 @@ const WITHHELD_WHY = 'its run shows a possible vulnerability, which a public job
 /** Of the answer, only the verdict and its numbers are kept. */
 async function compareWithheld(record: RunRecord, secret: Finding, task: OnOneBuild): Promise<Compared> {
   const {comparison} = await compareFailure(aboutOnly(record, secret), placeOf(task.run), task);
-  const {verdict, isSameSeed, seedCount, failedCount, baselineFailedCount} = comparison;
-  return {comparison: {verdict, isSameSeed, seedCount, failedCount, baselineFailedCount}};
+  const {verdict, isSameSeed, seedCount, failedCount, baselineFailedCount, pValue, level} = comparison;
+  return {comparison: {verdict, isSameSeed, seedCount, failedCount, baselineFailedCount, pValue, level}};
 }
 
 function hasSameBug(record: RunRecord, {run: source, triggers}: SameBugTask): boolean {

@@ -2,7 +2,7 @@
 // Guarantee: without a row that shows it, a bug is neither present nor absent.
 import type {Presence} from '../../explain/fix/presence.ts';
 import type {BaselineComparison} from '../../reports/campaign/campaign-report.ts';
-import {presenceInBaseline, significanceOf, VERDICT_OF_PRESENCE} from '../baseline/runs/significance.ts';
+import {presenceInBaseline, VERDICT_OF_PRESENCE} from '../baseline/runs/significance.ts';
 import type {Trial} from './trial.ts';
 
 export function presenceIn({shown, pairs}: Trial): Presence {
@@ -26,9 +26,5 @@ export const hasRun = ({shown, pairs}: Trial): boolean => shown !== undefined ||
 
 /** The row as a report shows it. Undefined: it compares no builds. */
 export function comparisonIn(trial: Trial): BaselineComparison | undefined {
-  const {pairs} = trial;
-  if (pairs === undefined) return undefined;
-  const verdict = VERDICT_OF_PRESENCE[presenceIn(trial)];
-  const isByCounts = verdict === 'new' && pairs.isSameSeed !== true && pairs.experiment === undefined;
-  return {verdict, ...pairs, ...(isByCounts && significanceOf(pairs))};
+  return trial.pairs && {verdict: VERDICT_OF_PRESENCE[presenceIn(trial)], ...trial.pairs};
 }

@@ -25,6 +25,8 @@ export const pairsSchema = z.object({
   isSameSeed: z.boolean().optional(),
   difference: z.string().optional(),
   fromUs: count.optional(),
+  pValue: z.number().optional(),
+  level: z.number().optional(),
   why: z.string().optional(),
   experiment: experimentSchema.optional(),
 });

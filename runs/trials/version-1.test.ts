@@ -52,7 +52,7 @@ test.each([
 test.each([{verdict: 'new'}, {verdict: 'old'}, {verdict: 'undecided'}, {verdict: 'undecided', isUnfinished: true}])(
   'a cause of a review keeps %j',
   (verdict) => {
-    const {pValue: _, level: __, ...comparison} = comparisonOf(groupWith({comparison: {...verdict, ...COUNTS}}), {});
+    const comparison = comparisonOf(groupWith({comparison: {...verdict, ...COUNTS}}), {});
     expect(comparison).toEqual({...verdict, ...COUNTS});
   },
 );

@@ -25,12 +25,6 @@ const ratesOf = ({seedCount: runCount, failedCount, baselineFailedCount}: Counts
 
 export const presenceInBaseline = (counts: Counts): Presence => presenceOf(...ratesOf(counts));
 
-/** For the report of a new failure. */
-export const significanceOf = (counts: Counts): Pick<BaselineComparison, 'pValue' | 'level'> => ({
-  pValue: pValueOf(...ratesOf(counts)),
-  level: LEVEL,
-});
-
 export function nextStep(counts: Counts): 'new' | 'not-new' | 'more' {
   const {seedCount, failedCount, baselineFailedCount} = counts;
   const presence = presenceInBaseline(counts);
@@ -60,6 +54,6 @@ export async function compareSeeds(
     if (givesUp(counts)) break;
   }
   const verdict = VERDICT_OF_PRESENCE[presenceInBaseline(counts)];
-  if (verdict === 'new') return {verdict, ...counts, ...significanceOf(counts)};
+  if (verdict === 'new') return {verdict, ...counts, pValue: pValueOf(...ratesOf(counts)), level: LEVEL};
   return {verdict, ...counts, ...(verdict === 'undecided' && {why})};
 }
