@@ -42,7 +42,18 @@ import {type Stall, stallLines, stallsAt} from './stalls.ts';
 import {tlsScript} from './tls-script.ts';
 
 /** Faults that only change when things happen, so that chance can stand in for them. */
-const FAULTS_OF_TIMING = ['stalls', 'function', 'failpoint', 'slow-disk', 'stall-disk', 'bad-link', 'hold-message'];
+const FAULTS_OF_TIMING = [
+  'stalls',
+  'function',
+  'failpoint',
+  'slow-disk',
+  'stall-disk',
+  'bad-link',
+  'hold-message',
+  'block-log',
+];
+/** A run that is not shrunk mostly has some. A crash long after the last start seldom needs more than a kill in their place. */
+const FAULTS_LIKE_KILL = ['power-off', 'reset-connections'];
 /** With so many runs, a test that fails in one of four rarely passes. */
 const TEST_COUNT = 20;
 
@@ -147,10 +158,12 @@ function stepsOf(record: RunRecord, transcript: Transcript, finding: Finding): F
   const inSequence = failingScript(record, transcript, finding);
   if (inSequence !== undefined || virtualEngineOf(record).program === 'model') return inSequence;
   const onLeftData = leftDataScript(record, transcript, finding);
-  const isRace = otherFaultsIn(record, finding).every((kind) => FAULTS_OF_TIMING.includes(kind));
-  if (onLeftData !== undefined || !isRace) return onLeftData;
+  const others = otherFaultsIn(record, finding).filter((kind) => !FAULTS_OF_TIMING.includes(kind));
+  if (onLeftData !== undefined || others.some((kind) => !FAULTS_LIKE_KILL.includes(kind))) return onLeftData;
   const actions = actionsOf(record, transcript, finding, finding.atUs ?? Number.POSITIVE_INFINITY);
-  return raceScript(actions, transcript, finding) ?? answerRace(actions, record, finding);
+  return (
+    raceScript(actions, transcript, finding) ?? (others.length === 0 ? answerRace(actions, record, finding) : undefined)
+  );
 }
 
 interface Subject {

@@ -20,16 +20,20 @@ test('a crowd of waiters that give up is one burst, as in etcd #20716', () => {
   ]);
 });
 
-test('the write that was repeated loses its response, and a member is asked what it has stored', () => {
+test('the write that was repeated is tried alone, and then loses its response', () => {
   const writes = ['a', 'b'].map((key) => call('proxy', 'KV/Put', {key}));
-  const [first] = candidatesOf([START, through('clientv3'), ...writes], {rule: 'package-write-repeated', key: 'a'});
-  expect(lines(first)).toEqual([
+  const [alone, lossy] = candidatesOf([START, through('clientv3'), ...writes], {
+    rule: 'package-write-repeated',
+    key: 'a',
+  });
+  expect(lines(alone)).toEqual(lines(lossy).toSpliced(2, 1));
+  expect(lines(lossy)).toEqual([
     'start-proxy',
     'call proxy KV/Put {"key":"a"}',
     'burst proxy KV/Put {"key":"a"}',
     'call m1 KV/Range {"key":"a"}',
   ]);
-  expect(first[3].losesResponse).toBe(true);
+  expect(lossy[3].losesResponse).toBe(true);
 });
 
 test('what an isolated proxy cannot pass on goes to the member, and a compaction overtakes it', () => {

@@ -50,13 +50,15 @@ export function mainWithClient({flags = {}}: Through, features: readonly string[
     .filter((text) => [undefined, ...features].includes(/^\/\/go:build (\w+)$/m.exec(text)?.[1]));
   const imports = texts.flatMap((text) => (IMPORTS.exec(text)?.slice(1).join('') ?? '').split('\n'));
   const paths = new Set([...imports.map((line) => line.trim()), '"os"', '"strings"', '"testing"', FRAMEWORK]);
+  const pathOf = (line: string): string => line.slice(line.indexOf('"'));
+  const sorted = [...paths].filter((line) => line !== '').sort((a, b) => (pathOf(a) < pathOf(b) ? -1 : 1));
   const parts = texts.map((text) => text.replace(IMPORTS, '').replaceAll(/^(?:\/\/go:build|package) .*\n/gm, ''));
   return [
     '// The application of the test. It serves the API of etcd, and makes each call that it gets with the public methods of',
     '// clientv3, or of the package that its flag --package names. It judges nothing.',
     'package e2e',
     '',
-    `import (${[...paths].map((path) => (path === '' ? '' : `\n\t${path}`)).join('')}\n)`,
+    `import (${sorted.map((path) => `\n\t${path}`).join('')}\n)`,
     '',
     MAIN_OF_CLIENT,
     ...parts.map((part) => `${part.trim().replaceAll(/\n{3,}/g, '\n\n')}\n`),

@@ -1,4 +1,4 @@
-// explain/bug-report/lost-response.ts: scripts for a write that the Go client executes twice. Whichever fault the run had, the
+// explain/bug-report/lost-response.ts: scripts for a write that the Go client executes twice. If that needs a fault, the
 // client has not learned the result of its first attempt, so the script lets it lose that response.
 
 import {valuesNamed} from '../../base/nested-fields.ts';
@@ -24,19 +24,28 @@ export function withLostResponse(actions: readonly Action[], {key, rpc: failed}:
     (key === undefined || valuesNamed(action.request, 'key').includes(key));
   if (member === undefined) return [];
   const suspects = actions.filter(isSuspect).slice(-SUSPECTS_MAX).reverse();
+  const request = key === undefined ? {key: '\0', range_end: '\0'} : {key};
+  const read = ({token}: ActionOf<'call'>): Action => ({
+    do: 'call',
+    member,
+    rpc: 'KV/Range',
+    request,
+    token,
+    isProbe: true,
+  });
   const script = (before: readonly Action[], write: ActionOf<'call'>): Action[] => {
     const {binds: _binds, revision: _revision, ...call} = write;
-    const request = key === undefined ? {key: '\0', range_end: '\0'} : {key};
     return [
       ...before,
       // In its first call, a package would lose the response to something else, such as the lease of its session.
       call,
       {...call, do: 'burst', count: 1, timeoutUs: undefined, losesResponse: true},
-      {do: 'call', member, rpc: 'KV/Range', request, token: write.token, isProbe: true},
+      read(write),
     ];
   };
   const starts = actions.filter((action, at) => at === 0 || action.do === 'start-proxy');
   return [
+    ...suspects.map((write) => [...starts, write, read(write)]),
     ...suspects.map((write) => script(starts, write)),
     ...suspects.map((write) => script(actions.slice(0, actions.indexOf(write)), write)),
   ];

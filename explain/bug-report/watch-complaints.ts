@@ -24,6 +24,9 @@ const lacksEvent: Complaint = (right, got) => {
   return more(withoutPrevious(owed), withoutPrevious(got), EVENT);
 };
 
+/** The lines have a notification of progress only in an event that it has overtaken. */
+const isOvertaken: Complaint = (right, got) => more(got, right, /, after a notification of progress$/);
+
 const COMPLAINTS: Readonly<Partial<Record<RuleName, Complaint>>> = {
   'watch-compacted-needlessly': endsWrongly,
   'watch-compacted-without-compaction': endsWrongly,
@@ -34,6 +37,10 @@ const COMPLAINTS: Readonly<Partial<Record<RuleName, Complaint>>> = {
   'event-missed': lacksEvent,
   'event-missed-at-start': lacksEvent,
   'event-missed-in-revision': lacksEvent,
+  'event-after-progress': isOvertaken,
+  'progress-went-back': isOvertaken,
+  'progress-below-event': isOvertaken,
+  'progress-below-start': isOvertaken,
   'event-below-start': (right, got) => more(withoutPrevious(got), withoutPrevious(right), EVENT),
   'prev-kv-missing': (right, got) => more(right, got, /, was /) && !lacksEvent(right, got),
   'events-against-api': (right, got) => more(got, right, EVENT),

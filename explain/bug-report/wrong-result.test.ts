@@ -24,6 +24,7 @@ test.each([
   ['watch-compacted-needlessly', 1],
   ['event-never-delivered', 2],
   ['prev-kv-not-requested', undefined],
+  ['progress-below-start', undefined],
 ])('%s', (rule, index) => {
   expect(streamFor(rule)).toBe(index);
 });

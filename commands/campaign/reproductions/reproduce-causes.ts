@@ -24,8 +24,9 @@ const SHARE_MAX = 0.25;
 const SECONDS_MAX = 1_800;
 /** What the step takes for one cause, on one thread. */
 const SECONDS_OF_ONE = 60;
-/** Of the time that is left: the most that a search gets if other causes wait. */
-const SHARE_OF_ONE = 0.4;
+/** Of the time that is left: how long a search begins new trials if other causes wait, and if none does. */
+const SHARE_OF_ONE = 0.25;
+const SHARE_OF_LAST = 0.5;
 /** If the time is short, it is better spent on a few causes than divided among all. */
 const CONFIRM_SECONDS_MIN = 20;
 /** For a script that links a program first. */
@@ -75,8 +76,9 @@ export async function reproduceCauses(
     await save(cause, await tried(report, baseline, {seconds: own, signal}), options);
   };
   const writeOne = async (cause: ReportedCause, isLast: boolean): Promise<void> => {
-    const late = AbortSignal.timeout(Math.ceil(1000 * secondsLeft() * (isLast ? 1 : SHARE_OF_ONE)));
-    const report = await pool.run(await taskOf(cause, options), AbortSignal.any([signal, late]));
+    const searchSeconds = secondsLeft() * (isLast ? SHARE_OF_LAST : SHARE_OF_ONE);
+    const late = AbortSignal.timeout(Math.ceil(1000 * secondsLeft()));
+    const report = await pool.run({...(await taskOf(cause, options)), searchSeconds}, AbortSignal.any([signal, late]));
     await save(cause, {report, confirmation: {untried: 'the night had no time left'}}, options);
     if (report.script === undefined) return;
     unconfirmedCount++;
@@ -93,7 +95,10 @@ export async function reproduceCauses(
   await confirming;
 }
 
-async function taskOf(cause: ReportedCause, {out, secret}: ReproduceOptions): Promise<ReproductionTask> {
+async function taskOf(
+  cause: ReportedCause,
+  {out, secret}: ReproduceOptions,
+): Promise<Omit<ReproductionTask, 'searchSeconds'>> {
   const encrypted = cause.withheld?.record;
   if (encrypted !== undefined) {
     const recordText = await must(secret, 'a record was encrypted with it').decrypt(readFileSync(join(out, encrypted)));

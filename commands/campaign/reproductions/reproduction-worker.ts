@@ -4,6 +4,7 @@ import {must} from '../../../base/assert.ts';
 import {serve} from '../../../base/host/pool-worker.ts';
 import {type BugReport, bugReportOf} from '../../../explain/bug-report/bug-report.ts';
 import {mainFinding} from '../../../explain/cause/failure.ts';
+import {endSearchesWhen} from '../../../explain/repeat/budget.ts';
 import {isVulnerability} from '../../../history/findings/severity.ts';
 import {decodeRunRecord} from '../../../history/record-text.ts';
 
@@ -13,12 +14,23 @@ export interface ReproductionTask {
   readonly recordName: string;
   /** Its run can have other failures too, and the main one need not be the vulnerability. */
   readonly isWithheld: boolean;
+  /** After this time, no further trial begins, and the report has the best steps so far. */
+  readonly searchSeconds: number;
 }
 
-serve(({recordText, recordName, isWithheld}: ReproductionTask): BugReport => {
+serve(({recordText, recordName, isWithheld, searchSeconds}: ReproductionTask): BugReport => {
+  const untilMs = performance.now() + searchSeconds * 1000;
+  let isCutShort = false;
+  endSearchesWhen(() => {
+    isCutShort ||= performance.now() > untilMs;
+    return isCutShort;
+  });
   const record = decodeRunRecord(recordText, recordName);
   const finding = isWithheld
     ? [...record.findings, ...(record.differences ?? [])].find(isVulnerability)
     : mainFinding(record);
-  return bugReportOf(record, must(finding, 'the run of a cause has failed'), recordName);
+  const report = bugReportOf(record, must(finding, 'the run of a cause has failed'), recordName);
+  // Its obstacle would say that steps do not fail which were never tried.
+  if (isCutShort && report.script === undefined) throw new Error('the time has ended');
+  return report;
 });
