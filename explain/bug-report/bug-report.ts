@@ -35,7 +35,7 @@ import {type ReportParts, titleOf} from './markdown.ts';
 import {memberFlags, programsOf, tlsLines} from './member-flags.ts';
 import {obstacleIn, otherFaultsIn, whyNoScriptFails} from './obstacles.ts';
 import {raceScript} from './race-script.ts';
-import {scriptFile, withPatch} from './script-file.ts';
+import {scriptFile} from './script-file.ts';
 import {shellScript} from './shell-script.ts';
 import {type StallPatch, stallPatch} from './stall-patch.ts';
 import {type Stall, stallLines, stallsAt} from './stalls.ts';
@@ -77,7 +77,7 @@ export interface BugReport {
     readonly main?: string;
   };
   readonly obstacle?: string;
-  /** For a race: the report to use if this script does not show it. Its script builds etcd with a sleep. */
+  /** For a race: the report to use if this script does not show it. It also has a patch that adds a sleep to etcd. */
   readonly withStall?: BugReport;
   readonly patch?: string;
 }
@@ -114,14 +114,13 @@ export function bugReportOf(record: RunRecord, finding: Finding, recordName: str
   }
   const comment = [`this failure: ${guaranteeOf(finding).title}.`, '', ...parts.versions];
   const test = testOf(script, {record, finding, comment});
-  const plain =
+  const shell =
     shellScript(script, engine) ?? goScript(script, {[test.file]: test.text, [MAIN_FILE]: test.main ?? PLAIN_MAIN});
   const starts = script.actions.flatMap((action) => (action.do === 'start' ? action.starts : []));
   const builds = buildsOf(script.actions, engine);
   const isHeavy = script.actions.some((action) => action.do === 'load');
+  const source = test.main === undefined ? 'any' : 'own';
   const reportWith = (patch?: StallPatch): BugReport => {
-    const shell = patch === undefined ? plain : withPatch(plain, patch);
-    const source = patch === undefined && test.main === undefined ? 'any' : 'own';
     const reproduction = {script, shell, patch, testFile: test.file, testCommand: test.command};
     return {
       title,

@@ -1,13 +1,10 @@
-// explain/bug-report/checkout-lines.ts: the bash with which a script compiles in a checkout of etcd. It changes no file there.
-
-import {textWord} from './shell-words.ts';
-import {PATCH_FILE, type StallPatch} from './stall-patch.ts';
+// explain/bug-report/checkout-lines.ts: the bash with which a script compiles its test in a checkout of etcd. It changes no file there.
 
 export const SOURCE_VARIABLE = 'ETCD_SOURCE';
 /** A folder in which several runs of one script share what it compiles. */
 export const BUILD_VARIABLE = 'ETCD_COMPILED_FOLDER';
 
-/** No line of Go or of a patch looks like this. */
+/** No line of Go looks like this. */
 const END = '# end of the file';
 
 /** They set $checkout, and $build for what is compiled. */
@@ -34,15 +31,3 @@ export function testLines(files: Readonly<Record<string, string>>): string[] {
     `[ -x "$build/test" ] || compile_test || { echo 'The test does not compile.'; exit 2; }`,
   ];
 }
-
-/** Afterwards, the etcd on the PATH has the patch. */
-export const patchLines = ({path, text}: StallPatch): string[] => [
-  'compile_etcd() {',
-  `  ${written(PATCH_FILE, text)}`,
-  `  local file=$checkout/${textWord(path)}`,
-  `  patch -s -o "$build/patched.go" "$file" "$build/${PATCH_FILE}" || return`,
-  `  printf '{"Replace": {"%s": "%s"}}' "$file" "$build/patched.go" >"$build/overlay.json"`,
-  '}',
-  `[ -x "$build/bin/etcd" ] || compile_etcd || { echo 'etcd does not compile with the patch.'; exit 2; }`,
-  'PATH=$build/bin:$PATH',
-];

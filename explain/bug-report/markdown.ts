@@ -207,7 +207,7 @@ function basisOf({actions, rate}: FailingScript): string {
 function patchParagraphs({text, failpoint, ms}: StallPatch): string[] {
   const instead = `A build with failpoints needs no patch: set \`GOFAIL_FAILPOINTS='${failpoint}=sleep(${ms})'\`.`;
   return [
-    `Repetition alone has not shown it, so the script builds etcd with \`${PATCH_FILE}\`, which only adds a sleep. The test needs such a build too.`,
+    `If repetition alone does not show it, apply \`${PATCH_FILE}\`, which only adds a sleep. Then build etcd as usual, and run the script or the test with that build.`,
     block(text.trimEnd().split('\n'), 'diff'),
     ...(failpoint === undefined ? [] : [instead]),
   ];

@@ -15,8 +15,6 @@ import {PATCH_FILE} from './stall-patch.ts';
 export const REPORT_FILE = 'bug-report.md';
 /** For all runs of one script together. */
 export const CONFIRM_SECONDS = 180;
-/** The rest is needed to build etcd. */
-const SHARE_WITHOUT_STALL = 1 / 3;
 
 /** Undefined: the user has not named its file, so a record must not make etcdsim execute it. */
 function serverOf(build: Build): Server | undefined {
@@ -32,18 +30,10 @@ export interface TriedReport {
 const hasShown = (confirmation: Confirmation): boolean =>
   'failing' in confirmation && confirmation.failing.shownCount > 0;
 
-/** The form of the report whose script shows the failure, or else the plain one. `baseline`: a build that is known to lack the bug. */
+/** A race that the script has not shown gets its patch. `baseline`: a build that is known to lack the bug. */
 export async function tried(report: BugReport, baseline: Build | undefined, limit: TimeLimit): Promise<TriedReport> {
-  const {withStall} = report;
-  const untilMs = performance.now() + limit.seconds * 1000;
-  const seconds = limit.seconds * (withStall === undefined ? 1 : SHARE_WITHOUT_STALL);
-  const plain = {report, confirmation: await confirmationOf(report, baseline, {...limit, seconds})};
-  if (withStall === undefined || hasShown(plain.confirmation)) return plain;
-  const confirmation = await confirmationOf(withStall, baseline, {
-    ...limit,
-    seconds: (untilMs - performance.now()) / 1000,
-  });
-  return hasShown(confirmation) ? {report: withStall, confirmation} : plain;
+  const confirmation = await confirmationOf(report, baseline, limit);
+  return {report: hasShown(confirmation) ? report : (report.withStall ?? report), confirmation};
 }
 
 async function confirmationOf(

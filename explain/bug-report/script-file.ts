@@ -1,18 +1,10 @@
 // explain/bug-report/script-file.ts: the whole file of a script.
 
 import {listed} from '../../reports/format.ts';
-import {CHECKOUT_LINES, patchLines, SOURCE_VARIABLE} from './checkout-lines.ts';
+import {CHECKOUT_LINES, SOURCE_VARIABLE} from './checkout-lines.ts';
 import type {ShellScript} from './shell-script.ts';
-import type {StallPatch} from './stall-patch.ts';
 
 export const SCRIPT_FILE = 'reproduce.sh';
-
-/** The script then builds etcd with the patch, and runs that in the place of the one on the PATH. */
-export const withPatch = (shell: ShellScript, patch: StallPatch): ShellScript => ({
-  ...shell,
-  programs: [...shell.programs, 'patch'],
-  compilation: [...shell.compilation, ...patchLines(patch)],
-});
 
 /** What it needs on the PATH. */
 export const programsNeededBy = ({programs, compilation}: ShellScript): string[] => [
