@@ -47,13 +47,19 @@ export function callOutcomeOf(result: CallResult): CallOutcome {
   return {kind: 'error', error: `${code}: ${message}`, effect};
 }
 
+/** bcrypt repeats a password with a zero byte after each copy, so `a` and `a\0a` are one password, and so are none and `\0`. */
+function asBcryptReads(password: string): string {
+  const [first = '', ...others] = password.split('\0');
+  return others.every((one) => one === first) ? first : password;
+}
+
 /** Records a call that is no operation on keys. Returns what records its result. */
 export function logCall(
   {recorder, client, user}: Caller,
   method: string,
   request: object,
 ): (outcome: CallOutcome) => void {
-  const {password = ''} = request as {readonly password?: string};
+  const password = asBcryptReads((request as {readonly password?: string}).password ?? '');
   const secret = password === '' ? {} : {passwordNumber: recorder.passwordNumber(password)};
   const call = {client, method, request: {...loggedFields(request), ...secret}};
   return recorder.log(user === undefined ? call : {...call, user});
