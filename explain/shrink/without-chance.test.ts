@@ -3,7 +3,7 @@ import {expect, test} from 'vitest';
 import {parsePlan} from '../../scenarios/plan/plan.ts';
 import {SUBJECTS, withPlainPuts} from './subjects.ts';
 import {fromTime} from './without-beginning.ts';
-import {tiesOf, withNextCrash, withSameLoss} from './without-chance.ts';
+import {tiesOf, withNextCrash, withoutIdleFaults, withSameLoss} from './without-chance.ts';
 import {withoutSteps, withTimesOfSteps} from './without-steps.ts';
 
 const target = {who: 'named', names: ['m2']};
@@ -118,4 +118,13 @@ test('without its beginning, a plan keeps its set-up and its leader, and loses a
   const {faults, requests} = fromTime({plan, record: {timeline: [...earlier, ...timeline]}}, CUT.atUs)(plan);
   expect(faults).toEqual([{...CUT, atUs: 210_000}]);
   expect(requests.map(({calls: [{rpc}]}) => rpc)).toEqual(['Maintenance/MoveLeader', 'KV/Range']);
+});
+
+test('a fault of a proxy has acted, although it has waited for its moment and names no member', () => {
+  const faults = [
+    {kind: 'pause-client', atUs: 100, at: 'watch', target},
+    {kind: 'cut-connections', atUs: 100, at: 'write', target},
+  ];
+  const paused = {kind: 'fault', fault: 'pause-client', members: [], atUs: 150, untilUs: 900};
+  expect(withoutIdleFaults({timeline: [paused]}, 500)({faults}).faults).toEqual(faults.slice(0, 1));
 });

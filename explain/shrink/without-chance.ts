@@ -3,6 +3,7 @@
 
 import {isDeepStrictEqual} from 'node:util';
 import {type Fault, waitsForStep} from '../../cluster/control/faults/fault-schema.ts';
+import {isClientFaultKind} from '../../cluster/control/faults/fault-settings.ts';
 import {roleOf} from '../../cluster/control/faults/file-roles.ts';
 import {namesMoments} from '../../cluster/control/faults/function-fault.ts';
 import type {AwaitedState} from '../../cluster/evidence/awaited-states.ts';
@@ -71,7 +72,8 @@ export const eventOf = ({kind, atUs, when, target}: Fault, {timeline}: Run): Fau
     .find(({fault, atUs: beginUs, awaited}) => {
       if (fault !== kind || beginUs < atUs || awaited?.state !== when?.state) return false;
       if (awaited !== undefined) return beginUs === awaited.atUs + (when?.afterUs ?? 0);
-      return when !== undefined || target.who === 'next-leader' || beginUs === atUs;
+      // A fault that is aimed at a client or proxy waits for a moment of that program.
+      return when !== undefined || target.who === 'next-leader' || isClientFaultKind(kind) || beginUs === atUs;
     });
 
 /** Without the faults that have done nothing before that time. They would act with other seeds. */
@@ -82,7 +84,9 @@ export const withoutIdleFaults =
     const hasActed = (fault: Fault): boolean => {
       const event = eventOf(fault, run);
       if (event === undefined || event.atUs > untilUs) return false;
-      return !event.members.every((name) => idle.some(({member, atUs}) => member === name && atUs === event.untilUs));
+      const isIdleOn = (name: string): boolean =>
+        idle.some(({member, atUs}) => member === name && atUs === event.untilUs);
+      return event.members.length === 0 || !event.members.every(isIdleOn);
     };
     return {...plan, faults: plan.faults.filter((fault) => waitsForStep(fault.when) || hasActed(fault))};
   };
