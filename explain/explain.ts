@@ -15,6 +15,7 @@ import type {Diagnosis, FailedRun} from './cause/failure.ts';
 import {findingLike, isHidden, withFirstFinding} from './cause/failure.ts';
 import {passingVariations} from './cause/nearest-variations.ts';
 import {neededFlags} from './cause/needed-flags.ts';
+import type {Needed} from './cause/needs.ts';
 import {
   findingsSoon,
   hasSameCause,
@@ -22,6 +23,7 @@ import {
   isExplainedBy,
   isNew,
   planRepeatable,
+  RATE_SEED_COUNT,
   rateOf,
 } from './cause/plan-runs.ts';
 import type {Sample} from './cause/proof.ts';
@@ -42,6 +44,7 @@ import type {ShrunkPlan} from './shrink/shrink-plan.ts';
 import {shrinkPlan} from './shrink/shrink-plan.ts';
 import {untilFailure} from './shrink/until-failure.ts';
 import {causeOf} from './story/cause-of.ts';
+import {conditionKindsIn} from './story/conditions.ts';
 import {failedRpcOf} from './story/lead.ts';
 import {lostWriteIn} from './story/lost-write.ts';
 import {withSecondFinding} from './story/second-finding.ts';
@@ -55,6 +58,8 @@ export interface ExplainLimits {
   readonly onProgress?: ((text: string) => void) | undefined;
   /** What reducedRun() has found for the run. The shrinker continues from there. */
   readonly reduced?: Pick<FailedRun, 'plan' | 'seed'> | undefined;
+  /** The run has passed without its client or proxy. Default: its record blames that program. */
+  readonly needsIntermediary?: boolean | undefined;
 }
 
 export interface Explanation {
@@ -81,7 +86,6 @@ const SHRINKING_OF_LISTED = 1.25;
 const SHRINKING_OF_BINARIES = 0.85;
 const MISSED_READ_OF_BINARIES = 0.9;
 
-const OTHER_SEEDS_MIN = 10;
 /** If fewer seeds fail, a variation can pass by chance. */
 const FIRM_RATE = 0.9;
 
@@ -94,7 +98,7 @@ interface Search extends ExplainLimits {
 }
 
 /** `trials`: of all searches for it. */
-type Small = FailedRun & Pick<ShrunkPlan, 'trials' | 'isEarly' | 'hasNeededSteps'>;
+type Small = FailedRun & Pick<ShrunkPlan, 'trials' | 'isEarly' | 'hasNeededSteps'> & Pick<Needed, 'failedUnder'>;
 
 interface Shrinking extends Demands {
   readonly share: number;
@@ -114,12 +118,12 @@ function shrunk(run: FailedRun, failure: Diagnosis | undefined, search: Search, 
     isEnough,
     isBinary: run.engine.program === 'binary',
     hasCause: trials.hasCause,
-    observe: observationOf,
+    observe: (record) => observationOf(record, record === run.record),
     isRight: passesOnModel,
     onProgress: (count, {plan, record}) => onProgress?.(shrinkText(tried + count, trialsMax, sizeOf(record, plan))),
   });
   const found = small && trials.failedRun(small.plan, small.record);
-  return small && found && {...small, ...found, trials: tried + small.trials};
+  return small && found && {...small, ...found, trials: tried + small.trials, failedUnder: trials.failedUnder};
 }
 
 const listsRequests = ({plan}: FailedRun): boolean => (plan.requests ?? []).length > 0;
@@ -297,7 +301,10 @@ export async function explainRun(
   const run = withFirstFinding(given);
   onProgress?.('looking for the cause');
   const start = startOf(run, limits);
-  const found = await suspectFor(failureOfMember(start, limits.budget.until(FIRST_CUTS)) ?? start, first);
+  // A campaign has made these long runs already. The small run is tried without its intermediary in any case.
+  const {needsIntermediary = given.record.blamed?.program !== undefined} = limits;
+  const ofMember = needsIntermediary ? undefined : failureOfMember(start, limits.budget.until(FIRST_CUTS));
+  const found = await suspectFor(ofMember ?? start, first);
   if (found === undefined) return undefined;
   // A few experiments with a long run can cost the shrinker its whole share, and only a shrunk run is cheap to prove.
   const usedForSuspect = limits.budget.used - usedBefore;
@@ -314,13 +321,13 @@ export async function explainRun(
   const isWorse = listsRequests(run) && isLarger(made.small, run);
   const best = isWorse ? {...made.small, ...caused, hasNeededSteps: false, isEarly: true} : made.small;
   // A race in a member can pass with the few seeds that the whole run was worth.
-  const small = {...best, ...failureOfMember(best, new Budget(RATE_EVENTS), OTHER_SEEDS_MIN / 2)};
+  const small = {...best, ...failureOfMember(best, new Budget(RATE_EVENTS), RATE_SEED_COUNT / 2)};
   const shrinkEvents = limits.budget.used - usedBefore;
   const {shown, failure, variants, sample} = await confirmed(small, found.failure, {...search, budget: rest});
   const {record, steps, transcript, logs} = lastRun(shown, failure);
   const finding = sameFinding(shown.finding, record);
   if (finding === undefined) return undefined;
-  const rate = rateOf(shown, Math.max(sample.runs - 1, OTHER_SEEDS_MIN), new Budget(RATE_EVENTS));
+  const rate = rateOf(shown, Math.max(sample.runs - 1, RATE_SEED_COUNT), new Budget(RATE_EVENTS));
   const flags = shown.isEarly ? {} : neededFlags(shown, rest);
   const call = {transcript, rpc: failedRpcOf({record, steps, finding}, transcript)};
   const isFirm = !shown.isEarly && rate.runCount > 0 && rate.failedCount >= FIRM_RATE * rate.runCount;
@@ -336,6 +343,7 @@ export async function explainRun(
       originalRun: run.record,
       needed: {
         flags,
+        failedUnder: [conditionKindsIn(run.record.timeline), ...(small.failedUnder ?? [])],
         steps: shown.hasNeededSteps || variants.some(({change, failed}) => change === WITHOUT_LEARNERS && failed === 0),
       },
       command,

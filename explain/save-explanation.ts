@@ -72,7 +72,7 @@ export interface ExplainedRun extends BinaryCommands {
 }
 
 /** What a campaign knows already. */
-export interface Known extends Pick<ExplainLimits, 'reduced'> {
+export interface Known extends Pick<ExplainLimits, 'reduced' | 'needsIntermediary'> {
   /** The functions that differ from the baseline. */
   readonly changed?: readonly string[] | undefined;
   /** The package of the Go client that the failure needs. */
@@ -88,14 +88,14 @@ async function explainPlanRun(
   path: string,
   folderFor: FolderFor,
   {program, progress, warn}: UserOutput,
-  {reduced, changed, package: inPackage}: Known,
+  {reduced, needsIntermediary, changed, package: inPackage}: Known,
 ): Promise<ExplainedRun | undefined> {
   const command = repeatLine(run.record, {program, record: path});
   try {
     const events = explanationEvents(run.engine);
     // A pull request waits for this, and its author already has both builds side by side.
     const budget = new Budget(reduced === undefined && changed === undefined ? events : events / 2);
-    const limits = {trialsMax: trialsMaxOf(run), budget, onProgress: progress.show, reduced};
+    const limits = {trialsMax: trialsMaxOf(run), budget, onProgress: progress.show, reduced, needsIntermediary};
     const experiment = [{...run, ...reduced}, run].find(({plan}) => plan.experiments !== undefined);
     const explained =
       experiment === undefined

@@ -21,6 +21,8 @@ export interface Needed {
   readonly flags: Readonly<Record<string, string>>;
   /** False: some steps of the operator may have nothing to do with the failure. */
   readonly steps: boolean;
+  /** The kinds of conditions (story/conditions.ts) of the runs that have shown the failure. A small run can have more, to fail with most seeds. */
+  readonly failedUnder?: readonly (readonly string[])[];
 }
 
 export const flagWords = (flags: Needed['flags']): string[] =>

@@ -43,12 +43,23 @@ function experimentOf(
 /** Search, proof and shrinker need many of the same runs. */
 const RESULTS = new WeakMap<Plan, Map<string, Result>>();
 
+const resultsOf = (plan: Plan): Map<string, Result> => RESULTS.getOrInsertComputed(plan, () => new Map());
+
+const lastPhaseIn = (run: PlanRun): Experiment['lastPhase'] => ('finding' in run ? lastPhaseOfPass(run) : undefined);
+
+const keyOf = (run: PlanRun, {move, fixes = [], isWithoutPlant}: Difference): string =>
+  [run.seed, lastPhaseIn(run), isWithoutPlant ? undefined : run.plant, move?.from, move?.to, ...fixes].join();
+
+/** For a trial of the shrinker, which findingsOf() then does not repeat. Its later phases could not undo its failure. */
+export function rememberFailure(run: FailedRun): void {
+  resultsOf(run.plan).set(keyOf(run, {}), resultOf(run.record));
+}
+
 /** What a run of the plan finds. Each run is made only once. */
 export function findingsOf(run: PlanRun, difference: Difference = {}, untilEvent?: number): Result {
-  const results = RESULTS.getOrInsertComputed(run.plan, () => new Map<string, Result>());
-  const {move, fixes = [], isWithoutPlant} = difference;
-  const lastPhase = 'finding' in run ? lastPhaseOfPass(run) : undefined;
-  const wholeKey = [run.seed, lastPhase, isWithoutPlant ? undefined : run.plant, move?.from, move?.to, ...fixes].join();
+  const results = resultsOf(run.plan);
+  const lastPhase = lastPhaseIn(run);
+  const wholeKey = keyOf(run, difference);
   const cutKey = `${wholeKey} until ${untilEvent}`;
   const known = results.get(wholeKey) ?? results.get(cutKey);
   if (known !== undefined) return known;
@@ -80,15 +91,18 @@ function conditionIn(run: FailedRun, ids: readonly string[]): OwnCondition {
 }
 
 /** The other variations count from seed 1, and skip the seed of the run. */
-const seedOf = ({seed}: FailedRun, variation: number): number =>
+export const seedOfVariation = (seed: number, variation: number): number =>
   variation === 0 ? seed : variation + Number(variation >= seed);
+
+/** The least number of other seeds in the rate of a reproduction. */
+export const RATE_SEED_COUNT = 10;
 
 /** Of so many other seeds, as far as the budget allows. Those of a proof have run already, and cost nothing. */
 export function rateOf(run: FailedRun, seedCount: number, budget: Budget): NonNullable<RunRecord['rate']> {
   const {record, finding} = run;
   const results: Result[] = [];
   while (results.length < seedCount && !budget.isSpent)
-    results.push(findingsOf({...run, seed: seedOf(run, results.length + 1)}));
+    results.push(findingsOf({...run, seed: seedOfVariation(run.seed, results.length + 1)}));
   const failed = results.filter((result) => findingLike(finding, result) !== undefined);
   const own = situationIn(record, finding);
   return {
@@ -114,7 +128,7 @@ export function planRepeatable(run: FailedRun, isLike?: Likeness): Repeatable {
     conditionOf: (ids) => conditionIn(run, ids),
     endingOf: async (difference, variation, mayStopEarly = false) => {
       if (difference.move !== undefined && movedPlan(plan, difference.move) === undefined) return 'impossible';
-      const seed = seedOf(run, variation);
+      const seed = seedOfVariation(run.seed, variation);
       const found = mayStopEarly ? findingsSoon(run, difference, seed) : findingsOf({...run, seed}, difference);
       return endingIn(finding, found, needs, isLike);
     },

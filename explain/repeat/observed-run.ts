@@ -25,6 +25,7 @@ export interface ObservedRun {
 const EVENT_COUNT_MAX = 200_000;
 
 const OBSERVED = new WeakMap<RunRecord, ObservedRun>();
+const OF_TRIALS = new WeakMap<RunRecord, Pick<ObservedRun, 'transcript' | 'moments'>>();
 
 /** The model is replayed fastest if it notes only what is wanted. */
 export const isWorthObserving = (record: RunRecord): boolean =>
@@ -42,8 +43,16 @@ export const observedRun = (record: RunRecord, place: string): ObservedRun =>
     return {played: playRecord(record, place, {transcript, moments, ...forPage}), transcript, moments, steps, logs};
   });
 
-/** For a search. It pays for the replay even if that was made before, so that its result does not depend on that. */
-export function observationOf(record: RunRecord): ObservedRun {
+/**
+ * For a search. It pays for the replay even if that was made before, so that its result does not depend on that.
+ * `isShown`: a page wants the same replay. Otherwise it has no examination, which can cost twenty times as much as the run.
+ */
+export function observationOf(record: RunRecord, isShown = false): Pick<ObservedRun, 'transcript' | 'moments'> {
   spend(costOf(record));
-  return observedRun(record, 'the record');
+  if (isShown) return observedRun(record, 'the record');
+  return OF_TRIALS.getOrInsertComputed(record, () => {
+    const seen = {transcript: new Transcript(), moments: new Moments()};
+    playRecord(record, 'the record', {...seen, lastPhase: 'history'});
+    return seen;
+  });
 }

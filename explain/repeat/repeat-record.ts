@@ -32,7 +32,7 @@ const EVENT_COUNT_MAX = 1_000_000;
 
 /** What a command wants to see of a run. */
 export type Observers = Pick<ReplayOptions, 'traced' | 'log' | 'stacks' | 'steps' | 'transcript'> &
-  Pick<RunOptions, 'untilEvent' | 'untilUs' | 'inspect' | 'moments'>;
+  Pick<RunOptions, 'untilEvent' | 'untilUs' | 'lastPhase' | 'inspect' | 'moments'>;
 
 export interface Played {
   /** Of a case: the record as it is, because the code of the case does not run. */

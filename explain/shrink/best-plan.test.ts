@@ -95,3 +95,12 @@ test('on trust, a change takes one run, and only those from the one that makes t
   expect([end, search.best.plan.traffic.keyCount]).toEqual(['undone', 5]);
   expect(shrinkOnTrust(search, 1, () => search.attempt(keys(4)))).toBe('finished');
 });
+
+test.each([
+  [[4], 'finished'],
+  [[4, 7], 'undone'],
+])('on trust, the seeds of the rate confirm the result. If %j pass, it is %s', (passing, end) => {
+  const {search, seeds} = searchOf((_, seed) => !passing.includes(seed));
+  expect(shrinkOnTrust(search, 1, () => search.attempt(keys(2)))).toBe(end);
+  expect(seeds.slice(1)).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10].slice(0, passing[1]));
+});

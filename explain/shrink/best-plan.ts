@@ -8,7 +8,17 @@ import type {Moments} from '../../cluster/evidence/moments.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import {validPlan} from '../../scenarios/plan/valid-plan.ts';
+import {RATE_SEED_COUNT, seedOfVariation} from '../cause/plan-runs.ts';
 import {Budget, costOf} from '../repeat/budget.ts';
+import {
+  COST_BEFORE,
+  type Effort,
+  type Frequency,
+  PASSES_BEFORE,
+  PASSES_COST,
+  PASSES_MAX,
+  PASSES_MIN,
+} from './efforts.ts';
 import type {Change} from './plan-changes.ts';
 import {differenceOf, hasSameSchedule, lacksAid, partsOf, sendsFewerTimes} from './plan-differences.ts';
 import {withoutEmptyRepeat} from './plan-moves.ts';
@@ -45,34 +55,6 @@ export interface ShrinkLimits {
   /** True ends the search: the run is small enough. */
   readonly isEnough?: ((best: RunRecord) => boolean) | undefined;
 }
-
-/** How many seeds a change is worth before one of them fails. `firmer`: the change is only wanted if the plan fails more often, and may cost more for that. */
-export type Effort = 'once' | 'usual' | 'much' | 'firmer';
-
-/** How many seeds of a plan fail. A plan that fails rarely explains nothing, so it never replaces a firm one. `unknown`: runs cost too much to count. */
-type Frequency = 'unknown' | 'rare' | 'firm' | 'certain';
-
-/** Seeds that may pass before the first one fails. */
-const PASSES_BEFORE: Readonly<Record<Frequency, Readonly<Record<Effort, number>>>> = {
-  unknown: {once: 1, usual: 2, much: 8, firmer: 4},
-  rare: {once: 1, usual: 2, much: 10, firmer: 4},
-  firm: {once: 1, usual: 3, much: 6, firmer: 4},
-  certain: {once: 1, usual: 1, much: 3, firmer: 4},
-};
-/** What those seeds may cost together: so many runs of the best plan, or so many events if that is more. */
-const COST_BEFORE: Readonly<Record<Effort, {readonly runs: number; readonly events: number}>> = {
-  once: {runs: 0, events: 0},
-  usual: {runs: 0.9, events: 6_000},
-  much: {runs: 1.5, events: 16_000},
-  firmer: {runs: 3, events: 16_000},
-};
-/**
- * Seeds that may pass while the witnesses of a plan are gathered. Expensive plans get fewer (PASSES_COST), because the
- * proof will later have to run as many passing seeds for each one that fails.
- */
-const PASSES_MAX: Readonly<Record<Effort, number>> = {once: 5, usual: 5, much: 7, firmer: 5};
-const PASSES_MIN = 3;
-const PASSES_COST = 14_000;
 
 const SAMPLE_SIZE = 6;
 const RELIABLE_RATE = 0.8;
@@ -278,6 +260,18 @@ export class BestPlan {
     const {plan} = this.best;
     const fails = (): boolean => !this.isOver() && this.run(plan, this.newSeed++, 'once') !== undefined;
     return this.twice.getOrInsertComputed(plan, () => fails() && fails());
+  }
+
+  /** Do nine of ten seeds of the best plan fail? They are those of its rate, which then needs no runs of its own. */
+  get hasFirmRate(): boolean {
+    const {plan, seed: own} = this.best;
+    let passes = 0;
+    for (let variation = 1; variation <= RATE_SEED_COUNT && passes <= 1; variation++) {
+      // A result that the limits leave unconfirmed is better than an earlier, larger one.
+      if (this.isOver()) break;
+      if (this.run(plan, seedOfVariation(own, variation), 'firmer') === undefined) passes++;
+    }
+    return passes <= 1;
   }
 
   /** Do so many fail that a single new seed says something? */

@@ -12,11 +12,12 @@ import type {Plan} from '../../scenarios/plan/plan.ts';
 import {releasesOf} from '../../scenarios/plan/plan.ts';
 import type {Diagnosis, FailedRun} from '../cause/failure.ts';
 import {findingLike, isHidden, isOfStep, lastPhaseOf, mainFinding} from '../cause/failure.ts';
-import {findingsOf, findingsSoon, isExplainedBy} from '../cause/plan-runs.ts';
+import {findingsOf, findingsSoon, isExplainedBy, rememberFailure} from '../cause/plan-runs.ts';
 import type {Difference} from '../cause/repeatable.ts';
 import {without} from '../cause/repeatable.ts';
 import {isBroken} from '../repeat/broken-runs.ts';
 import {runExperiment} from '../repeat/experiments.ts';
+import {conditionKindsIn} from '../story/conditions.ts';
 import {isSameStack} from '../story/go-stack.ts';
 
 const SLOW_DISK_SEEDS = 12;
@@ -72,6 +73,8 @@ export interface Demands {
 
 /** Runs changed plans, and recognizes the failure. */
 export class FailureTrials {
+  /** See Needed. */
+  readonly failedUnder: string[][];
   private readonly original: FailedRun;
   private readonly failure: Diagnosis | undefined;
   private readonly demands: Demands;
@@ -88,6 +91,7 @@ export class FailureTrials {
     this.failure = failure;
     this.demands = demands;
     this.exits = new Set(exitsIn(original.record));
+    this.failedUnder = [conditionKindsIn(original.record.timeline)];
   }
 
   /** The trial with the findings that stand for the original ones; undefined: it lacks one. */
@@ -145,7 +149,11 @@ export class FailureTrials {
     if (this.failure === undefined) made?.set(key, record);
     const run = record.verdict === 'violation' ? this.failedRun(plan, record) : undefined;
     const isCut = record.statistics.eventCount === eventCountMax;
-    return run === undefined || isCut || this.hasOtherFailure(record) ? undefined : record;
+    if (run === undefined || isCut || this.hasOtherFailure(record)) return undefined;
+    if (engine.program === 'binary') rememberFailure(run);
+    // If the cause is known, only hasCause() says that this is the same failure.
+    if (this.isUnexplained) this.failedUnder.push(conditionKindsIn(record.timeline));
+    return record;
   };
 
   /** For a record of failsAlike(). */
@@ -154,6 +162,7 @@ export class FailureTrials {
     if (record === this.original.record || this.checked.has(key)) return true;
     const run = this.failedRun(plan, record);
     if (run === undefined || !this.needsCause(run)) return false;
+    this.failedUnder.push(conditionKindsIn(record.timeline));
     this.checked.add(key);
     return true;
   };

@@ -59,7 +59,9 @@ const earlyTies = (plan: Plan, {record, moments, untilUs}: Observed): Change[][]
 export function tieEarly(search: BestPlan, observed: Observed): void {
   const {record, moments, untilUs} = observed;
   const all = [withSameLoss(record, untilUs), ...earlyTies(search.best.plan, observed)];
-  for (const choices of all) choices.some((change) => search.attempt(change));
+  // A tie seldom changes the run, and each trial is still as long as the whole one.
+  const isTied = search.isBinary && search.attempt(allOf(all.flatMap((choices) => choices.slice(0, 1))));
+  for (const choices of isTied ? [] : all) choices.some((change) => search.attempt(change));
   if (search.best.plan.steps.length === 0) return;
   const timed = allOf([withTimesOfSteps(moments), withoutIdleFaults(record, untilUs)]);
   const tied: Change = (plan) => allOf(earlyTies(plan, observed).flatMap((choices) => choices.slice(0, 1)))(plan);

@@ -3,6 +3,10 @@
 
 import type {BestPlan} from './best-plan.ts';
 
+/** Only the last result needs a rate. A plan that fails with six of ten seeds passes the sample alone too often. */
+const isConfirmed = (search: BestPlan, isLast: boolean): boolean =>
+  isLast && !search.isCostly ? search.hasFirmRate : !search.seemsNarrow && search.failsTwice;
+
 /**
  * For a plan that fails with most seeds. `work` ends at that share of the limits.
  * `undone`: the result has failed too rarely, and the best plan is the last one that was found to be reliable.
@@ -13,9 +17,7 @@ export function shrinkOnTrust(search: BestPlan, share: number, work: () => void)
   const accepted = search.onTrust(() => {
     isFinished = search.within(share, work);
   });
-  // A plan that fails with six of ten seeds passes the sample alone too often.
-  const isConfirmed = accepted.length === 0 || (!search.seemsNarrow && search.failsTwice);
-  if (isConfirmed) return isFinished ? 'finished' : 'unfinished';
+  if (accepted.length === 0 || isConfirmed(search, isFinished)) return isFinished ? 'finished' : 'unfinished';
   // A failure that has become rare stays so, which allows a binary search.
   let [reliable, narrow] = [-1, accepted.length - 1];
   while (narrow - reliable > 1) {

@@ -2,6 +2,7 @@
 // In the run, faults and timing have decided which requests took effect, and in which order. So any removal changes what
 // the later ones do. In this plan nothing is left to chance.
 
+import {isDeepStrictEqual} from 'node:util';
 import type {ApiCall, PlannedCall} from '../../cluster/clients/requests/request-schema.ts';
 import type {Transcript} from '../../cluster/control/members/transcript.ts';
 import {type Fields, textOf} from '../../cluster/protocol/generator/bindings.ts';
@@ -25,8 +26,20 @@ const BIND_KINDS = {lease: 'lease', member: 'member', key: 'lock'} as const;
 export function plansInSequence(record: RunRecord, transcript: Transcript, untilUs: number): Change[] {
   const actions = writeScript(record, transcript, untilUs, 'plan');
   return [withEarlyCompactions(actions), actions].map(
-    (some) => (plan) => planInSequence(plan, new CallWriter().callsOf(some)),
+    (some) => (plan) => planInSequence(plan, withTimes(new CallWriter().callsOf(some))),
   );
+}
+
+/** Equal messages in a row become one call. Halving would take dozens of trials for the least number of them, which few seeds fail. */
+function withTimes(calls: readonly PlannedCall[]): PlannedCall[] {
+  const joined: PlannedCall[] = [];
+  for (const call of calls) {
+    const last = joined.at(-1);
+    const isRepetition = last?.op === 'send' && isDeepStrictEqual({...last, times: 1}, {...call, times: 1});
+    if (isRepetition) joined[joined.length - 1] = {...last, times: (last.times ?? 1) + 1};
+    else joined.push(call);
+  }
+  return joined;
 }
 
 /** A call of the run, as a plan lists it. A pause has no member and no span. */

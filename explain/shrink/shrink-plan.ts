@@ -2,6 +2,7 @@
 // first, because they make all later trials fast. ddmin for faults and steps (Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input").
 // Guarantee: the result was run, and failed for the same reason. It is the smallest plan that was tried, not the smallest possible one.
 
+import {isDeepStrictEqual} from 'node:util';
 import {partsByHalves, withoutPart} from '../../base/halves.ts';
 import {isRaceOfProgram} from '../../history/findings/data-race.ts';
 import type {Finding} from '../../history/findings/finding.ts';
@@ -15,8 +16,9 @@ import {isRepeated} from '../../scenarios/plan/repetitions.ts';
 import {membersIn, walkStep} from '../../scenarios/plan/walk-plan.ts';
 import {NO_WEIGHTS} from '../../scenarios/search/draw.ts';
 import {isAboutUsers} from '../cause/failure.ts';
-import type {Effort, ShrinkLimits, Trial, Witness} from './best-plan.ts';
+import type {ShrinkLimits, Trial, Witness} from './best-plan.ts';
 import {BestPlan} from './best-plan.ts';
+import type {Effort} from './efforts.ts';
 import {ListedPhases} from './listed-phases.ts';
 import {makeReliable, narrowStalls, untilFailure} from './make-reliable.ts';
 import {withPinnedFunctions} from './pin-functions.ts';
@@ -49,7 +51,7 @@ import {
 } from './plan-changes.ts';
 import {withMemberCount, withShortGaps} from './plan-moves.ts';
 import {singleProgramFaults} from './program-changes.ts';
-import {withSilentClients} from './request-changes.ts';
+import {callsOf, withSilentClients} from './request-changes.ts';
 import {cutToFailedPart, shrinkAudits} from './shrink-audit.ts';
 import {shrinkAuditCalls} from './shrink-audit-calls.ts';
 import {RequestShrinker} from './shrink-requests.ts';
@@ -68,6 +70,8 @@ export interface ShrunkPlan extends Witness {
 const ROUNDS_MAX = 4;
 /** Each cut loses the seeds that would fail later, so it must be worth it. */
 const CUT_SHARE = 0.85;
+/** On binaries, a plan with no more calls is worth another round only if one of them has become simpler. */
+const READABLE_CALLS = 10;
 const SHORT_GAP_US = 100_000;
 const RATES = [1, 2, 5, 10, 20, 50, 100];
 /** For a failure that needs minutes. */
@@ -83,6 +87,8 @@ export function shrinkPlan(plan: Plan, seed: number, trial: Trial, limits: Shrin
 
 class Shrinker {
   private hasNeededSteps = false;
+  /** The result of the last removeIntermediaries(). */
+  private withFewestIntermediaries: Plan | undefined;
   private readonly search: BestPlan;
 
   constructor(search: BestPlan) {
@@ -101,8 +107,7 @@ class Shrinker {
     else if ((this.plan.requests ?? []).length > 0) this.shrinkListed();
     else if (this.plan.steps.some(({kind}) => kind === 'audit')) this.shrinkAudited();
     else this.shrinkDrawn();
-    shrinkThrough(search);
-    shrinkTls(search);
+    if (this.plan !== this.withFewestIntermediaries) this.removeIntermediaries();
     return {...search.best, trials: search.trials, isEarly: search.isEarly, hasNeededSteps: this.hasNeededSteps};
   }
 
@@ -169,13 +174,24 @@ class Shrinker {
       if (this.plan.traffic.operationsPerSecond >= 1) this.removeTraffic();
       search.attempt(withKills);
       this.removeGaps();
+      const {requests: complex} = this.plan;
       requests.simplify();
+      const isSimpler = !isDeepStrictEqual(this.plan.requests, complex);
       const simpler = [...this.plan.faults.flatMap((_, index) => simplerFault(index)), ...SIMPLER];
       this.each(search.isBinary ? simpler.map((choices) => choices.map(forAnyTiming)) : simpler);
       if (this.plan.repeat === undefined && this.endUs + REST_US < CUT_SHARE * this.plan.safetyUs)
         search.attempt((plan) => untilFailure(plan, this.endUs), 'once');
-      if (this.plan === before) break;
+      // Other settings hardly ever make a fault or a request needless.
+      if (this.plan === before || (search.isBinary && !isSimpler && callsOf(this.plan).length <= READABLE_CALLS)) break;
     }
+    // Later, each of these changes would need a confirmation of its own.
+    if (search.isBinary) this.removeIntermediaries();
+  }
+
+  private removeIntermediaries(): void {
+    shrinkThrough(this.search);
+    shrinkTls(this.search);
+    this.withFewestIntermediaries = this.plan;
   }
 
   /** Between two moves, a failure needs no time, the time for a restart, or that for an election. */

@@ -109,6 +109,15 @@ test('a run in sequence keeps the reads whose response is a stream', () => {
   expect(callsOf(sequence(plan)).filter(({op}) => op === 'call')).toEqual(calls);
 });
 
+test('a run in sequence keeps equal messages in one call', () => {
+  const calls = [{op: 'send', rpc: 'Watch/Watch', stream: 0, request: {create_request: {key: 'a'}}, times: 30}];
+  const requests = [{atUs: 3_000_000, target: to('m1'), calls}];
+  const plan = parsePlan({...withSilentClients(PLAN), faults: [], requests, safetyUs: 4_000_000}, 'test');
+  const {record} = runPlan(plan, {seed: 1});
+  const [sequence] = plansInSequence(record, transcriptOf(record), 3_900_000);
+  expect(callsOf(sequence(plan)).filter(({op}) => op === 'send')).toEqual([{...calls[0], stream: expect.any(Number)}]);
+});
+
 test('many puts with numbered values can become equal ones', () => {
   const puts = (value) => call('KV/Put', {key: 'k', value}, {times: 12});
   expect(simplerCalls(puts({$: 'numbered', text: 'v'}))).toContainEqual(puts('v'));

@@ -8,6 +8,7 @@ import {isOfStep} from '../cause/failure.ts';
 import type {BestPlan} from './best-plan.ts';
 import {guessesFor} from './likely-requests.ts';
 import {tieEarly, untilFailure} from './make-reliable.ts';
+import {withNearestFaults} from './nearest-faults.ts';
 import {allOf, type Change} from './plan-changes.ts';
 import {plansInSequence} from './plan-in-sequence.ts';
 import {withMemberCount} from './plan-moves.ts';
@@ -65,6 +66,7 @@ export class RequestShrinker {
     const sequences = transcript === undefined ? [] : plansInSequence(record, transcript, endUs());
     const guessed = sequences.slice(0, 1).map((sequence) => allOf([sequence, noReads]));
     if ([...guessed, ...sequences].some((change) => attempt(change))) return;
+    if (search.isBinary && withNearestFaults(search.best, endUs()).some((change) => attempt(change))) return;
     if (search.isBinary && !cutEnd(withoutStepsAfter(moments, endUs())) && !cutEnd()) attempt();
     if (moments !== undefined) tieEarly(search, {record, moments, untilUs: endUs()});
     if (!search.attemptLargeCut(allOf([withoutSteps, alone]))) attempt(...calm);

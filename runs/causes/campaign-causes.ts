@@ -375,7 +375,9 @@ export class CampaignCauses {
         keepsName: baseline !== undefined || this.trials.isRegression(group),
       };
       const changed = baseline?.changed ?? this.trials.newRegressionIn(group)?.changed;
-      const known = {reduced: decided?.reduced, changed, package: blamedFinding(run).package};
+      const blamed = blamedFinding(run);
+      const needsIntermediary = group.diagnosis !== undefined && blamed.program !== undefined;
+      const known = {reduced: decided?.reduced, changed, needsIntermediary, package: blamed.package};
       const out = this.explanations.outFor(group);
       return [{kind: 'explain', run: source, out, program, secondsMax, ...names, ...known}, run];
     }
