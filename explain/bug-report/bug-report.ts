@@ -13,7 +13,6 @@ import {type Build, namesOfReleases} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {counted} from '../../reports/format.ts';
 import {guaranteeOf} from '../../reports/guarantees.ts';
-import {replayLine} from '../../reports/reproduce.ts';
 import type {Story} from '../../reports/story/story.ts';
 import {parseRecordedPlan} from '../../scenarios/plan/plan.ts';
 import {withRate} from '../binary-story.ts';
@@ -64,6 +63,8 @@ export interface BugReport {
   readonly script?: {
     readonly text: string;
     readonly isHeavy: boolean;
+    /** See FailingScript. */
+    readonly isUntied?: boolean | undefined;
     /** It compiles in a checkout of etcd. `own`: what it tests is that source, and not only the program. */
     readonly source?: 'any' | 'own';
     readonly builds: Readonly<Record<string, Build>>;
@@ -98,7 +99,6 @@ export function bugReportOf(record: RunRecord, finding: Finding, recordName: str
     versions: versionsOf(record, engine),
     configuration: configurationOf(record, transcript.starts, engine),
     recordName,
-    replay: replayLine({program: 'etcdsim', record: recordName}),
   };
   const {experiments} = record.scenario === EXPERIMENTS ? parseRecordedPlan(record.plan, recordName) : {};
   if (experiments !== undefined) {
@@ -126,7 +126,13 @@ export function bugReportOf(record: RunRecord, finding: Finding, recordName: str
       title,
       test,
       parts: {...parts, configuration: configurationOf(record, starts, engine, script), reproduction},
-      script: {text: scriptFile(shell, comment), isHeavy, ...(shell.compilation.length > 0 && {source}), builds},
+      script: {
+        text: scriptFile(shell, comment),
+        isHeavy,
+        isUntied: script.isUntied,
+        ...(shell.compilation.length > 0 && {source}),
+        builds,
+      },
       ...(patch && {patch: patch.text}),
     };
   };

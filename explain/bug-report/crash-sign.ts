@@ -15,7 +15,7 @@ export function crashSignOf({check, rule, error = '', stack = ''}: Finding): str
 }
 
 /** Numbers and paths differ between runs, logs escape quotes, and a field of the log follows in brackets. */
-function constantPartOf(error: string): string | undefined {
+export function constantPartOf(error: string): string | undefined {
   const parts = error.split(/\S*[\d/"\\<>&]\S*|: | \(/).map((part) => part.trim());
   return parts.find((part) => part.length >= WORDS_LENGTH_MIN);
 }

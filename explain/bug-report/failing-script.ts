@@ -24,6 +24,7 @@ import {candidatesOf, flagsIn, withFlags} from './candidates.ts';
 import {crashSignOf} from './crash-sign.ts';
 import {playScript, type Result, type Stage} from './play-script.ts';
 import {withProbes} from './probes.ts';
+import {tieOf} from './ties.ts';
 import {withoutActions} from './without-actions.ts';
 import {commonResult, firstWrongResult, type WrongResult} from './wrong-result.ts';
 
@@ -43,6 +44,8 @@ export interface FailingScript extends Omit<WrongResult, 'index'> {
   readonly rate: {readonly failedCount: number; readonly runCount: number} | undefined;
   /** If the failure is a crash of a binary: a part of what it prints then. */
   readonly sign?: string | undefined;
+  /** Its last result is wrong, but nothing shows that this is the failure of the finding. */
+  readonly isUntied?: boolean;
 }
 
 export const dependsOnTiming = ({actions, rate}: FailingScript): boolean =>
@@ -98,8 +101,10 @@ export function failingScript(record: RunRecord, transcript: Transcript, finding
     for (const actions of candidatesOf(actionsOf(record, transcript, finding, untilUs), finding))
       for (const needsFixes of choices) {
         const script = trials.shortest(withProbes(actions, finding), referenceFor(record, needsFixes));
-        if (script !== undefined)
-          return {...script, needsFixes, sign: engine.program === 'binary' ? crashSignOf(finding) : undefined};
+        if (script === undefined) continue;
+        const sign = engine.program === 'binary' ? crashSignOf(finding) : undefined;
+        // A deliberate defect is all in which the two stages differ.
+        return {...script, needsFixes, sign, isUntied: record.plant === undefined && tieOf(finding) === undefined};
       }
   return undefined;
 }

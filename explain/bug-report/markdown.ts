@@ -11,6 +11,7 @@ import {INTERMEDIARIES} from '../../history/through.ts';
 import {type Confirmation, confirmationText} from '../../reports/confirmation.ts';
 import {listed} from '../../reports/format.ts';
 import {guaranteeOf, isOnlyExpected, promiseOf} from '../../reports/guarantees.ts';
+import {replayLine} from '../../reports/reproduce.ts';
 import type {Story} from '../../reports/story/story.ts';
 import {eventLines, lastLinesTitle, rateText} from '../../reports/story/story-text.ts';
 import {escapedBytes} from '../script/messages.ts';
@@ -24,7 +25,7 @@ import type {Result} from './play-script.ts';
 import {programsNeededBy, SCRIPT_FILE} from './script-file.ts';
 import type {ShellScript} from './shell-script.ts';
 import {PATCH_FILE, type StallPatch} from './stall-patch.ts';
-import {factLike} from './wrong-result.ts';
+import {factLike} from './ties.ts';
 
 export interface ReportParts {
   readonly finding: Finding;
@@ -33,8 +34,6 @@ export interface ReportParts {
   readonly stalls: readonly string[];
   readonly versions: readonly string[];
   readonly configuration: readonly string[];
-  /** The command that replays the minimal reproduction, and the name of its record. */
-  readonly replay: string;
   readonly recordName: string;
   readonly reproduction:
     | {
@@ -196,8 +195,10 @@ function answersOf({finding, story, reproduction}: ReportParts, confirmation: Co
   return {happened: [found], expected: [], steps: [reproduction.obstacle, ...listedSteps]};
 }
 
-function basisOf({actions, rate}: FailingScript): string {
-  if (rate !== undefined) return `In the simulation, these steps fail in ${rate.failedCount} of ${rate.runCount} runs.`;
+function basisOf({actions, rate, isUntied}: FailingScript): string {
+  const doubt = isUntied === true ? ' They end at the first wrong response, which may be another failure.' : '';
+  if (rate !== undefined)
+    return `In the simulation, these steps fail in ${rate.failedCount} of ${rate.runCount} runs.${doubt}`;
   if (actions[0]?.do === 'secure') return 'It makes new certificates, and sends only the request that has failed.';
   return actions.some((action) => action.do === 'unpack')
     ? 'It contains the data directory as the faults of the simulated run have left it, so it cannot show a fix of how those files are written.'
@@ -257,9 +258,14 @@ function stallsOf({stalls, reproduction}: ReportParts): string[] {
   ];
 }
 
+export function replaySentence(recordName: string): string {
+  const replay = replayLine({program: 'etcdsim', record: recordName});
+  return `etcdsim has found this in a simulation, which ${span(replay)} repeats exactly from the attached ${span(recordName)}.`;
+}
+
 /** `known`: a sentence for each known bug that it may be. */
 export function markdownReport(parts: ReportParts, confirmation: Confirmation, known: readonly string[] = []): string {
-  const {finding, story, versions, configuration, replay, recordName} = parts;
+  const {finding, story, versions, configuration, recordName} = parts;
   const {rule, source} = guaranteeOf(finding);
   const isPromised = !isOnlyExpected(finding.check) && finding.check !== 'expectation';
   const promise = isPromised
@@ -276,7 +282,7 @@ export function markdownReport(parts: ReportParts, confirmation: Confirmation, k
     ...['### How can we reproduce it?', ...steps, ...stallsOf(parts)],
     '### Anything else we need to know?',
     ...known,
-    `etcdsim has found this in a simulation, which ${span(replay)} repeats exactly from the attached ${span(recordName)}.`,
+    replaySentence(recordName),
     folded('The events of that run', events),
     ...['### Etcd version and configuration', block([...versions, ...configuration])],
     ...(log.length === 0 ? [] : ['### Relevant log output', ...log]),

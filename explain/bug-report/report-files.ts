@@ -32,18 +32,19 @@ const hasShown = (confirmation: Confirmation): boolean =>
 
 /** A race that the script has not shown gets its patch. `baseline`: a build that is known to lack the bug. */
 export async function tried(report: BugReport, baseline: Build | undefined, limit: TimeLimit): Promise<TriedReport> {
-  const confirmation = await confirmationOf(report, baseline, limit);
+  const confirmation = await confirmationOf(report.script, baseline, limit);
   return {report: hasShown(confirmation) ? report : (report.withStall ?? report), confirmation};
 }
 
-async function confirmationOf(
-  {script}: BugReport,
+export async function confirmationOf(
+  script: BugReport['script'],
   baseline: Build | undefined,
   limit: TimeLimit,
 ): Promise<Confirmation> {
   if (script === undefined) return {untried: 'there is no script'};
   const {etcd, ...older} = script.builds;
   if (etcd === undefined) return {untried: 'the run has used the model and no binary'};
+  if (script.isUntied === true) return {untried: 'nothing shows that the script ends at the same failure'};
   const builds = [etcd, ...Object.values(older), ...(baseline === undefined ? [] : [baseline])];
   const [failing, missing] = [serverOf(etcd), builds.find((build) => serverOf(build) === undefined)];
   if (failing === undefined || missing !== undefined)

@@ -20,10 +20,12 @@ import {
   variablesIn,
   variablesUsedBy,
 } from '../script/script.ts';
+import {constantPartOf} from './crash-sign.ts';
 import {type EtcdctlCommand, etcdctlCommand, interactiveLine} from './etcdctl.ts';
 import {demandedAt, type FailingScript} from './failing-script.ts';
 import {gatewayBody, templateWord} from './gateway.ts';
 import {initialClusterOf, machinesOf, memberFlags, programsOf} from './member-flags.ts';
+import type {Result} from './play-script.ts';
 import {printedEvents, responseCheck} from './shell-checks.ts';
 import {attemptsOf, functionsFor, unpackFunction} from './shell-functions.ts';
 import {textWord} from './shell-words.ts';
@@ -126,6 +128,15 @@ const errorWord = (error: string): string => textWord(error.replace(/".*/s, ''))
 
 const saysError = (error: string): string => `grep -qF -- ${errorWord(error)} response`;
 
+/** An error that is neither the right one nor that of the failure says nothing about it. */
+function excuseOfCall(expected: Result, got: Result): string[] {
+  if (got.kind === 'unavailable') return [];
+  const words = got.kind === 'rejected' ? constantPartOf(got.error) : undefined;
+  if (got.kind === 'rejected' && words === undefined) return ['[ "$status" != 0 ] && timed_out && cannot'];
+  const known = [...(expected.kind === 'rejected' ? [expected.error] : []), ...(words === undefined ? [] : [words])];
+  return [['[ "$status" = 0 ]', ...known.map(saysError), 'cannot'].join(' || ')];
+}
+
 class ShellWriter {
   /** The JSON gateway lacks RangeStream, and grpc-proxy has none. It also joins watches, so it matters that etcdctl leaves when its own has ended. */
   isInexpressible = false;
@@ -160,8 +171,7 @@ class ShellWriter {
     if (got.kind === 'exited') return members.map((member) => `survives ${member} || ${verdict}`);
     if (last.do === 'stop') return [`retry has_ended ${last.member} || shows`];
     if (last.do === 'http') return this.checkOfPage();
-    const excuse =
-      last.do === 'call' && got.kind !== 'unavailable' ? ['[ "$status" != 0 ] && timed_out && cannot'] : [];
+    const excuse = last.do === 'call' ? excuseOfCall(expected, got) : [];
     if (last.do === 'call' && expected.kind === 'rejected') return [...excuse, `${saysError(expected.error)} || shows`];
     const facts = expected.kind === 'ok' ? expected.facts : [];
     const holds = facts.length === 0 || last.do !== 'call' ? '' : ` && holds ${responseCheck(facts)}`;
@@ -181,7 +191,9 @@ class ShellWriter {
 
   private checkOfPage(): string[] {
     const {expected, got} = this.script;
-    const excuse = got.kind === 'unavailable' ? [] : ['[ "$status" != 000 ] && ! timed_out || cannot'];
+    const statuses = new Set([expected, got].map((one) => ('httpStatus' in one ? one.httpStatus : 200)));
+    const isKnown = [...statuses].map((status) => `[ "$status" = ${status} ]`);
+    const excuse = got.kind === 'unavailable' ? [] : [`${isKnown.join(' || ')} && ! timed_out || cannot`];
     const conditions =
       expected.kind === 'rejected'
         ? [`[ "$status" = ${expected.httpStatus} ]`, ...(expected.error === '' ? [] : [saysError(expected.error)])]

@@ -12,20 +12,41 @@ const more = (some: readonly string[], others: readonly string[], words: RegExp)
 
 const EVENT = /^watch -?\d+: (?:PUT|DELETE) /;
 const END = /^watch -?\d+: (?:compacted|cancelled)/;
+const CREATED = /^watch -?\d+: created/;
+const watchOf = (line: string): string => line.slice(0, line.indexOf(':') + 1);
 const withoutPrevious = (lines: readonly string[]): string[] => lines.map((line) => line.replace(/, was .*/s, ''));
 
 const endsWrongly: Complaint = (right, got) => more(got, right, END);
-const createdDiffers: Complaint = (right, got) => more(got, right, /^watch -?\d+: created/);
+const createdDiffers: Complaint = (right, got) => more(got, right, CREATED);
 
 /** A watch that has been ended owes no event. */
 const lacksEvent: Complaint = (right, got) => {
-  const ended = got.filter((line) => END.test(line)).map((line) => line.slice(0, line.indexOf(':') + 1));
+  const ended = got.filter((line) => END.test(line)).map(watchOf);
   const owed = right.filter((line) => !ended.some((watch) => line.startsWith(watch)));
   return more(withoutPrevious(owed), withoutPrevious(got), EVENT);
 };
 
 /** The lines have a notification of progress only in an event that it has overtaken. */
 const isOvertaken: Complaint = (right, got) => more(got, right, /, after a notification of progress$/);
+
+const hasOtherEvent: Complaint = (right, got) => more(withoutPrevious(got), withoutPrevious(right), EVENT);
+const hasOtherPrevious: Complaint = (right, got) => more(got, right, /, was /) && !hasOtherEvent(right, got);
+const repeatsEvent: Complaint = (_, got) => got.some((line, at) => EVENT.test(line) && got.indexOf(line) < at);
+
+const isOutOfOrder: Complaint = (right, got) => {
+  const places = got.map((line) => right.indexOf(line)).filter((at) => at >= 0);
+  return !repeatsEvent(right, got) && places.some((place, at) => place < (places[at - 1] ?? 0));
+};
+
+const goesOnAfterEnd: Complaint = (_, got) =>
+  got.some((line, at) => {
+    const next = got[at + 1] ?? '';
+    // Its id is free for a new watch.
+    return END.test(line) && next.startsWith(watchOf(line)) && !CREATED.test(next);
+  });
+
+const hasSilentWatch: Complaint = (right, got) =>
+  got.filter((line) => CREATED.test(line) || END.test(line)).length < right.filter((line) => CREATED.test(line)).length;
 
 const COMPLAINTS: Readonly<Partial<Record<RuleName, Complaint>>> = {
   'watch-compacted-needlessly': endsWrongly,
@@ -37,11 +58,31 @@ const COMPLAINTS: Readonly<Partial<Record<RuleName, Complaint>>> = {
   'event-missed': lacksEvent,
   'event-missed-at-start': lacksEvent,
   'event-missed-in-revision': lacksEvent,
+  'event-missed-before-progress': lacksEvent,
+  'put-skipped': lacksEvent,
+  'creation-skipped': lacksEvent,
+  'deletion-skipped': lacksEvent,
+  'version-skipped': lacksEvent,
   'event-after-progress': isOvertaken,
   'progress-went-back': isOvertaken,
   'progress-below-event': isOvertaken,
   'progress-below-start': isOvertaken,
-  'event-below-start': (right, got) => more(withoutPrevious(got), withoutPrevious(right), EVENT),
+  'event-below-start': hasOtherEvent,
+  'event-despite-filter': hasOtherEvent,
+  'event-of-other-key': hasOtherEvent,
+  'event-beyond-store': hasOtherEvent,
+  'event-without-write': hasOtherEvent,
+  'event-of-other-type': hasOtherEvent,
+  'event-differs': hasOtherEvent,
+  'event-repeated': repeatsEvent,
+  'event-out-of-order': isOutOfOrder,
+  'response-after-end': goesOnAfterEnd,
+  'watch-never-created': hasSilentWatch,
+  'compaction-not-reported': (right, got) => more(right, got, END),
+  'compaction-skipped': (right, got) => more(right, got, END),
+  'prev-kv-differs': hasOtherPrevious,
+  'prev-kv-does-not-follow': hasOtherPrevious,
+  'events-differ': () => true,
   'prev-kv-missing': (right, got) => more(right, got, /, was /) && !lacksEvent(right, got),
   'events-against-api': (right, got) => more(got, right, EVENT),
   'prev-kv-not-requested': (right, got) => more(got, right, /, was /),
@@ -51,13 +92,14 @@ const COMPLAINTS: Readonly<Partial<Record<RuleName, Complaint>>> = {
 export const watchRuleOf = ({rule, detail}: Finding): RuleName =>
   rule === 'events-against-api' && detail === 'events.prevKv' ? 'prev-kv-missing' : rule;
 
-export const isAboutWatches = (rule: RuleName): boolean => rule in COMPLAINTS;
+export const isAboutWatches = ({check, rule, watch}: Finding): boolean =>
+  rule in COMPLAINTS || check.startsWith('watch-') || (check === 'protocol' && watch !== undefined);
 
 export const isAboutMissedEvents = (rule: RuleName): boolean => COMPLAINTS[rule] === lacksEvent;
 
 /** The lines of its watches then have the revision in the header of `created`. */
-export const isAboutHeaders = (rule: RuleName): boolean => rule.startsWith('revision-') && isAboutWatches(rule);
+export const isAboutHeaders = (rule: RuleName): boolean => rule.startsWith('revision-') && rule in COMPLAINTS;
 
-/** For a rule that the table lacks, any difference will do. */
+/** The lines cannot show a rule that the table lacks, such as one about fragments. */
 export const showsRule = (rule: RuleName, right: readonly string[], got: readonly string[]): boolean =>
-  COMPLAINTS[rule]?.(right, got) ?? true;
+  COMPLAINTS[rule]?.(right, got) ?? false;

@@ -1,6 +1,8 @@
 // A build can differ from the model in several ways. A script ends at the difference that is its own finding.
 
 import {expect, test} from 'vitest';
+import {tried} from './report-files.ts';
+import {tieOf} from './ties.ts';
 import {firstWrongResult} from './wrong-result.ts';
 
 const ok = (path, kind, value) => ({kind: 'ok', facts: [{path, kind, value}]});
@@ -68,4 +70,62 @@ test('an error that may pass is wrong only if it is the finding', () => {
   };
   const indexFor = (message) => firstWrongResult(trial, {check: 'expectation', rule: 'case-failed', message})?.index;
   expect(['etcdserver: unhealthy cluster', 'another error'].map(indexFor)).toEqual([0, undefined]);
+});
+
+const REJECTED = {kind: 'rejected', error: 'etcdserver: permission denied'};
+const pairs = (a, b) => ({
+  kind: 'ok',
+  facts: Object.entries({a, b}).flatMap(([key, value], at) => [
+    {path: ['kvs', at, 'key'], kind: 'bytes', value: key},
+    {path: ['kvs', at, 'value'], kind: 'bytes', value},
+  ]),
+});
+
+/** Each step is an action, its right result, and a wrong one. */
+function indexAmong(steps, finding) {
+  const [actions, correct, results] = [0, 1, 2].map((at) => steps.map((step) => step[at]));
+  return firstWrongResult({actions, correct, results}, finding)?.index;
+}
+
+const call = (rpc, more = {}) => ({do: 'call', rpc, request: {}, ...more});
+const MANY_BUGS = [
+  [{do: 'events', stream: 1}, events(CREATED, PUT), events(CREATED, PUT, PUT)],
+  [call('KV/Range'), ok(['count'], 'number', '1'), ok(['count'], 'number', '2')],
+  [call('KV/Range'), ok(['more'], 'bool', true), ok(['more'], 'bool', false)],
+  [call('KV/Range'), REJECTED, pairs('1', '1')],
+  [call('Cluster/MemberList'), ok(['members'], 'members', ['voter at m1']), ok(['members'], 'members', [])],
+  [call('Lease/LeaseLeases'), ok(['leases'], 'leases', []), ok(['leases'], 'leases', ['7'])],
+  [call('KV/Range', {isProbe: true}), pairs('1', '1'), pairs('0', '1')],
+  [call('KV/Range', {isProbe: true}), pairs('1', '1'), pairs('1', '0')],
+  [{do: 'is-running'}, events(), {kind: 'exited', error: 'm1 has exited: failed to open the database'}],
+  [{do: 'is-running'}, events(), {kind: 'exited', error: 'm1 has exited: tocommit(9) is out of range'}],
+];
+
+test.each([
+  [{check: 'watch-unique', rule: 'event-repeated'}, 0],
+  [{check: 'watch-ordered', rule: 'event-out-of-order'}, undefined],
+  [{check: 'watch-atomic', rule: 'revision-split'}, undefined],
+  [{check: 'api-reference', rule: 'response-against-api', rpc: 'KV/Range', detail: 'more of KV'}, 2],
+  [{check: 'permission', rule: 'access-without-permission'}, 3],
+  [{check: 'membership-agreement', rule: 'member-lists-differ'}, 4],
+  [{check: 'lease', rule: 'revoked-lease-listed', key: 'c'}, 5],
+  [{check: 'state-agreement', rule: 'keys-differ'}, 6],
+  [{check: 'durability', rule: 'write-lost-at-end', key: 'b'}, 7],
+  [{check: 'panic', rule: 'member-exited', error: 'tocommit(7) is out of range'}, 9],
+  [{check: 'lock', rule: 'lock-held-twice'}, undefined],
+  [{check: 'liveness', rule: 'no-leader'}, undefined],
+])('among other bugs: %j', (finding, index) => {
+  expect(indexAmong(MANY_BUGS, finding)).toBe(index);
+});
+
+test('wrong keys after a write that only one side has executed are not a lost write', () => {
+  const steps = [[call('KV/Put'), pairs(), REJECTED], MANY_BUGS[7]];
+  expect(indexAmong(steps, {check: 'durability', rule: 'write-lost-at-end', key: 'b'})).toBeUndefined();
+});
+
+test('a script that nothing ties to its finding is not confirmed', async () => {
+  expect(tieOf({check: 'election-safety', rule: 'two-leaders'})).toBeUndefined();
+  const script = {text: 'exit 1', isUntied: true, builds: {etcd: {version: '3.7.5', sha256: '0', file: ''}}};
+  const {confirmation} = await tried({script}, undefined, {seconds: 1});
+  expect(confirmation).toEqual({untried: 'nothing shows that the script ends at the same failure'});
 });

@@ -1,14 +1,14 @@
 // explain/bug-report/wrong-result.ts: the first action of a script at which a run does not get what every correct run gets.
 
 import {isDeepStrictEqual} from 'node:util';
+import {onlyReads} from '../../base/rpcs.ts';
 import {checkNamed} from '../../history/findings/checks.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {type Action, type ActionOf, rpcOf} from '../script/script.ts';
-import {type Fact, pathText} from './facts.ts';
-import {PROMISES} from './go-client-helpers.ts';
-import {isRepeatedWrite} from './lost-response.ts';
+import type {Fact} from './facts.ts';
 import type {Result} from './play-script.ts';
-import {isAboutMissedEvents, isAboutWatches, showsRule, watchRuleOf} from './watch-complaints.ts';
+import {type Tie, tieOf} from './ties.ts';
+import {isAboutMissedEvents} from './watch-complaints.ts';
 
 /** More would bury what is wrong. */
 const FACTS_MAX = 12;
@@ -34,8 +34,10 @@ const hasFact = (result: Result | undefined, fact: Fact): boolean =>
 
 const isWithin = (fact: Fact, outer: Fact): boolean => outer.path.every((part, at) => fact.path[at] === part);
 
-export const factLike = (result: Result, fact: Fact): Fact | undefined =>
-  result.kind === 'ok' ? result.facts.find((one) => pathText(one) === pathText(fact)) : undefined;
+/** A script that has ended there confirms nothing. */
+const ANY_DIFFERENCE: Tie = ({got}) => got.kind !== 'broken';
+
+const isWrite = (action: Action): boolean => !onlyReads(rpcOf(action) ?? 'KV/Range');
 
 export interface Trial {
   readonly actions: readonly Action[];
@@ -48,6 +50,7 @@ export interface Trial {
  * is an outage, or is that error.
  */
 export function firstWrongResult({actions, correct, results}: Trial, finding: Finding): WrongResult | undefined {
+  const isOwn = tieOf(finding) ?? ANY_DIFFERENCE;
   let [isInStep, isIsolated] = [true, false];
   for (const [index, got] of results.entries()) {
     const [action, right] = [actions[index], correct[index]];
@@ -62,7 +65,10 @@ export function firstWrongResult({actions, correct, results}: Trial, finding: Fi
     const isDown = got.kind === 'exited' || got.kind === 'broken' || isOutageOf(finding, got);
     isInStep &&= got.kind !== 'unavailable';
     const expected = (isDown || isInStep) && got.kind !== 'skipped' ? missedIn(got, right) : undefined;
-    if (expected !== undefined && canBe(finding, action, {expected, got})) return {index, got, expected};
+    if (expected === undefined) continue;
+    if (isOwn({action, right, expected, got})) return {index, got, expected};
+    // Only one side has executed this write, which is another failure, and explains any later difference.
+    if ([got.kind, right.kind].toSorted().join() === 'ok,rejected' && isWrite(action)) isInStep = false;
   }
   return undefined;
 }
@@ -90,30 +96,4 @@ function missedIn(got: Result, right: Result): Result | undefined {
   const wrong = right.facts.filter((fact) => !hasFact(got, fact)).slice(0, FACTS_MAX);
   const facts = right.facts.filter((fact) => wrong.some((one) => isWithin(one, fact)));
   return facts.length === 0 ? undefined : {kind: 'ok', facts};
-}
-
-const linesIn = (result: Result): string[] =>
-  result.kind === 'ok' ? result.facts.flatMap(({value}) => [value].flat().map(String)) : [];
-
-const hasHigherVersion = (expected: Result, got: Result): boolean =>
-  expected.kind === 'ok' &&
-  expected.facts.some(
-    (fact) => fact.path.at(-1) === 'version' && Number(factLike(got, fact)?.value) > Number(fact.value),
-  );
-
-/** A build can differ from the model in more than one way, and the script must show this finding and no other. */
-function canBe(finding: Finding, action: Action, {expected, got}: Omit<WrongResult, 'index'>): boolean {
-  const {check, rule, error, rpc} = finding;
-  if (rule in PROMISES || rule === 'shutdown-hangs' || got.kind === 'broken')
-    return got.kind === 'broken' && (action.do === 'stop') === (rule === 'shutdown-hangs');
-  if (checkNamed(check).harm === 'exit') return got.kind === 'exited';
-  if (isRepeatedWrite(finding)) return action.isProbe === true && hasHigherVersion(expected, got);
-  if (check === 'hangs') return got.kind === 'unavailable' && rpcOf(action) === rpc;
-  if (isAboutWatches(rule) || action.do === 'events')
-    return action.do === 'events' && showsRule(watchRuleOf(finding), linesIn(expected), linesIn(got));
-  if (check === 'api-reference' && rpcOf(action) !== rpc) return false;
-  if (rule === 'request-not-rejected') return expected.kind === 'rejected' && expected.error === error;
-  if (rule === 'response-against-api') return expected.kind === 'ok' && got.kind === 'ok';
-  if (got.kind === 'rejected' && error !== undefined) return got.error.includes(error) || error.includes(got.error);
-  return rpc === undefined || action.isProbe === true || [rpc, undefined].includes(rpcOf(action));
 }
