@@ -9,6 +9,7 @@ import {InputError} from '../../base/input-error.ts';
 import {mergedFile, mergeShards} from '../../commands/campaign/merge/merge.ts';
 import {findShards} from '../../commands/campaign/merge/shards.ts';
 import {withReproductions} from '../../commands/campaign/reproductions/cause-folder.ts';
+import {NightReproductions} from '../../commands/campaign/reproductions/night-reproductions.ts';
 import {codeName} from '../../explain/repeat/code-commit.ts';
 import {isViolation} from '../../reports/campaign/failing.ts';
 import {logLine} from '../../reports/campaign/log-line.ts';
@@ -90,12 +91,13 @@ export async function campaignMergeCommand(folders: readonly string[], given: Me
     if (isSameCode) await findRest(results, limits, print);
     results.causes.save();
     const otherCode = isSameCode ? [] : [`The shards ran etcdsim ${file.spec.code}, so this merge made no experiment.`];
-    const merged = withReproductions(
-      results.report(file, {...reservations, warnings: [...warnings, ...otherCode]}),
-      out,
-    );
+    const plain = results.report(file, {...reservations, warnings: [...warnings, ...otherCode]});
+    const reproductions = file.spec.past && new NightReproductions({...options, warn});
+    reproductions?.saveAll(plain.causes, false);
+    const merged = withReproductions(plain, options);
     await writeReports(out, merged, warn);
     await results.recordInTurn(file);
+    await reproductions?.keep(merged.causes, file);
     writeManifest(out, {...file, ...results.counts});
     const report = await withGuiltyCommits(merged, given);
     const {tally} = results;

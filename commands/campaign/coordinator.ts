@@ -4,6 +4,7 @@
 
 import {setTimeout as sleepMs} from 'node:timers/promises';
 import {InputError} from '../../base/input-error.ts';
+import {buildsIn} from '../../history/overrides.ts';
 import type {CampaignReport, ReportedCause, Trust} from '../../reports/campaign/campaign-report.ts';
 import {CauseThreads} from '../../runs/causes/cause-threads.ts';
 import type {Turns} from '../../runs/causes/turns.ts';
@@ -24,7 +25,7 @@ import type {Stopper} from '../../runs/stopper.ts';
 import {FolderQueue} from './queue/folder-queue.ts';
 import {type WorkOptions, work} from './queue/work.ts';
 import {withReproductions} from './reproductions/cause-folder.ts';
-import {dueCauses} from './reproductions/due-causes.ts';
+import {NightReproductions} from './reproductions/night-reproductions.ts';
 import {reproduceCauses, secondsForReproductions} from './reproductions/reproduce-causes.ts';
 import {mayRunAfter, selfCheck} from './self-check.ts';
 
@@ -93,12 +94,16 @@ export class Coordinator {
   private hasSeenSignal = false;
   /** Present once that step has begun. */
   private reproducing: Promise<void> | undefined;
+  /** Only a night has them. */
+  private readonly reproductions: NightReproductions | undefined;
   /** The first error of the search or of the periodic work next to it. It ends the campaign. */
   private failure: {readonly error: unknown} | undefined;
 
   constructor(options: CoordinatorOptions) {
     const {file, results, threadCount, stopper, warn, log} = options;
     this.options = options;
+    this.reproductions =
+      options.file.spec.past && new NightReproductions({...options.results.options, warn: options.warn});
     this.file = file;
     this.threads = new CauseThreads(results.causes, {
       threadCount,
@@ -151,10 +156,12 @@ export class Coordinator {
     await this.reproducing;
     if (this.failure !== undefined) ended = 'interrupted';
     this.file = {...this.file, ...this.timesAt(seconds()), ended};
-    const report = withReproductions(results.report(this.file), out);
+    const plain = results.report(this.file);
+    this.reproductions?.saveAll(plain.causes, secondsForReproductions(limitSeconds, 1) > 0);
+    const report = withReproductions(plain, results.options);
     this.tellCauses();
     await this.write(report);
-    if (ended !== 'interrupted') await this.record();
+    if (ended !== 'interrupted') await this.record(report);
     this.save();
     // Only now may the workers leave: a campaign that is continued needs them.
     await this.queue?.stop(ended !== 'interrupted').finally(() => this.queue?.close());
@@ -306,14 +313,17 @@ export class Coordinator {
   private beginReproductions(): void {
     const {out, results, stopper, local, threadCount, warn} = this.options;
     const {spec} = this.file;
+    const {reproductions} = this;
     const seconds = stopper.secondsLeft;
     const isTime = (dueCount: number): boolean => seconds < secondsForReproductions(this.limitSeconds, dueCount);
-    if (this.reproducing || spec.past === undefined || !isTime(Number.POSITIVE_INFINITY)) return;
-    const causes = () => withReproductions(results.reportSoFar(this.file), out).causes;
-    if (!isTime(dueCauses(causes()).length)) return;
+    if (this.reproducing || reproductions === undefined || !isTime(Number.POSITIVE_INFINITY)) return;
+    const causes = () => results.reportSoFar(this.file).causes;
+    if (!isTime(reproductions.due(causes()).length)) return;
     stopper.stopRuns('--time');
-    const builds = (local.earlier ?? []).map(({build}) => build);
-    const options = {out, seconds, signal: stopper.over, threadCount, builds, secret: secretOf(spec), warn};
+    const builds = Object.values(buildsIn(spec.overrides) ?? {});
+    const earlierBuilds = (local.earlier ?? []).map(({build}) => build);
+    const limits = {seconds, signal: stopper.over, threadCount};
+    const options = {...limits, out, reproductions, builds, earlierBuilds, secret: secretOf(spec), warn};
     this.reproducing = this.folder?.store.encrypted.then(() => reproduceCauses(causes, options));
   }
 
@@ -346,9 +356,10 @@ export class Coordinator {
   }
 
   /** A state that cannot be written does not change the outcome. */
-  private async record(): Promise<void> {
+  private async record({causes}: CampaignReport): Promise<void> {
     try {
       await this.options.results.recordInTurn(this.file);
+      await this.reproductions?.keep(causes, this.file);
     } catch (error) {
       if (!(error instanceof InputError)) throw error;
       this.options.warn(`warning: the state lacks this campaign: ${error.message}`);

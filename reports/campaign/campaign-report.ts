@@ -164,7 +164,7 @@ export interface ReportedCause extends Named, Lead {
   readonly command?: string | undefined;
   /** The record that `command` replays. */
   readonly record?: string | undefined;
-  /** `text`: what its script has done on real servers, or why it has none. `command` runs that script. */
+  /** `text`: what its script has done on real servers, or why it has none. `command` runs that script, or tries to write one. */
   readonly reproduction?: {readonly text: string; readonly isConfirmed: boolean; readonly command?: string} | undefined;
   /** The command that explains it, if the campaign has not. */
   readonly explain?: string | undefined;

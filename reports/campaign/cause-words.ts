@@ -202,6 +202,6 @@ export function smallText({small}: ReportedCause): string {
 
 /** The one that replays it comes first. */
 export const commandsOf = ({command, reproduction, explain, binary}: ReportedCause): string[] =>
-  [command, reproduction?.command, explain, binary?.debug, binary?.report, binary?.bisect].filter(
+  [...new Set([command, reproduction?.command, explain, binary?.debug, binary?.report, binary?.bisect])].filter(
     (one) => one !== undefined,
   );

@@ -6,10 +6,10 @@ import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
 import {keepReproductions} from './cause-folder.ts';
 
+const FORMAT = {format: 'etcdsim-reproduction', formatVersion: 1};
 const stored = (shownCount) =>
   JSON.stringify({
-    format: 'etcdsim-reproduction',
-    formatVersion: 1,
+    ...FORMAT,
     confirmation: {failing: {build: 'main', shownCount, passedCount: 1}},
   });
 
@@ -20,7 +20,7 @@ test('the confirmed script wins, and no file of another one stays', () => {
     'one/causes/crash': {'reproduction.json': stored(0), 'reproduce.sh': 'first', 'first_test.go': ''},
     'two/causes/crash': {'reproduction.json': stored(9), 'reproduce.sh': 'second', 'seeds.txt': ''},
     'three/causes/crash': {'reproduction.json': stored(0), 'reproduce.sh': 'third'},
-    'three/causes/withheld.abc': {'bug-report.md.age': ''},
+    'three/causes/withheld.abc': {'reproduction.json': JSON.stringify(FORMAT), 'bug-report.md.age': ''},
     'three/causes/minor': {'seeds.txt': ''},
   };
   for (const [folder, files] of Object.entries(folders)) {
@@ -38,6 +38,7 @@ test('the confirmed script wins, and no file of another one stays', () => {
     'crash/reproduction.json',
     'withheld.abc',
     'withheld.abc/bug-report.md.age',
+    'withheld.abc/reproduction.json',
   ]);
   expect(readFileSync(join(causes, 'crash/reproduce.sh'), 'utf8')).toBe('second');
 });

@@ -5,6 +5,9 @@ import {dueCauses} from './due-causes.ts';
 import {secondsForReproductions} from './reproduce-causes.ts';
 
 const cause = (name, more = {}) => ({name, status: 'new', severity: 'availability', record: 'run.json', ...more});
+const namesOf = (causes) => dueCauses(causes, ({progress}) => progress).map(({name}) => name);
+const tries = (shownCount, passedCount) => ({build: 'main', shownCount, passedCount});
+const CONFIRMED = {turnCount: 1, script: {}, confirmation: {failing: tries(9, 1)}};
 
 test('regressions come first, then the worst news; what is minor needs a reason', () => {
   const causes = [
@@ -15,13 +18,27 @@ test('regressions come first, then the worst news; what is minor needs a reason'
     cause('known', {severity: 'data', knownBug: {ids: ['18089']}}),
     cause('crash'),
     cause('data', {severity: 'data'}),
-    cause('confirmed before', {status: 'open', reproduction: {isConfirmed: true}}),
+    cause('confirmed before', {status: 'open', progress: CONFIRMED}),
     cause('accepted', {status: 'accepted'}),
     cause('unseen', {record: undefined}),
     cause('regression', {status: 'open', severity: 'minor', regression: {}}),
   ];
   const names = ['regression', 'data', 'crash', 'crash of a proxy', 'known', 'old'];
-  expect(dueCauses(causes).map(({name}) => name)).toEqual(names);
+  expect(namesOf(causes)).toEqual(names);
+});
+
+test('each cause gets its turn before any gets another, and a script that has not run finishes its first', () => {
+  const after = (turnCount, confirmation) => ({severity: 'data', progress: {turnCount, script: {}, confirmation}});
+  const compared = {...CONFIRMED, confirmation: {failing: tries(9, 1), baseline: tries(0, 2)}};
+  const causes = [
+    cause('too slow twice', after(2, {failing: tries(0, 0)})),
+    cause('not confirmed', after(1, {failing: tries(0, 3)})),
+    cause('never taken', {status: 'open', progress: {turnCount: 0}}),
+    cause('not run', after(1, {untried: 'the night had no time left'})),
+    cause('regression since', {regression: {}, progress: CONFIRMED}),
+    cause('compared regression', {regression: {}, progress: compared}),
+  ];
+  expect(namesOf(causes)).toEqual(['regression since', 'not run', 'never taken', 'not confirmed', 'too slow twice']);
 });
 
 test('a short campaign, and one without a time limit, has no such step', () => {

@@ -2,30 +2,51 @@
 
 import {rankOfSeverity} from '../../../history/findings/severities.ts';
 import type {ReportedCause} from '../../../reports/campaign/campaign-report.ts';
+import {isConfirmed} from '../../../reports/confirmation.ts';
+import {awaitsRun, type Progress} from './reproduction.ts';
 
 /** A proxy is best-effort, so all its failures are minor. These are about its process, and no client would see them. */
 const CHECKS_WITHOUT_ANSWER: readonly string[] = ['leaks', 'limits', 'data-race'];
 
 const isNews = ({status, regression}: ReportedCause): boolean => status === 'new' || regression !== undefined;
 
-function isDue(cause: ReportedCause): boolean {
+function matters(cause: ReportedCause): boolean {
   const {status, severity, intermediary, check, regression} = cause;
   if (status === 'resolved' || status === 'accepted' || (cause.record ?? cause.withheld?.record) === undefined)
     return false;
-  // An earlier night has done it. That of a regression must pass on another build, which that night may not have known.
-  if (cause.reproduction?.isConfirmed === true && regression === undefined) return false;
   const isOfProxy = intermediary !== undefined && intermediary !== 'clientv3' && !CHECKS_WITHOUT_ANSWER.includes(check);
   return regression !== undefined || (cause.isDifference !== true && (severity !== 'minor' || isOfProxy));
 }
 
-/** Regressions, then new causes, then the others. Among each, bugs that etcd knows come last, and the worst first. */
-export function dueCauses(causes: readonly ReportedCause[]): ReportedCause[] {
+const isWaiting = ({regression}: ReportedCause, progress: Progress | undefined): boolean =>
+  progress !== undefined && awaitsRun(progress, regression !== undefined);
+
+/** An earlier night has done it. */
+const isDone = (cause: ReportedCause, progress: Progress | undefined): boolean =>
+  progress?.confirmation !== undefined && isConfirmed(progress.confirmation) && !isWaiting(cause, progress);
+
+/**
+ * No cause gets another turn while one has had fewer. Among equals: regressions, then new causes, then the others. Among each,
+ * bugs that etcd knows come last, and the worst first.
+ */
+export function dueCauses(
+  causes: readonly ReportedCause[],
+  progressOf: (cause: ReportedCause) => Progress | undefined,
+): ReportedCause[] {
+  const turnOf = (cause: ReportedCause): number => {
+    const turnCount = progressOf(cause)?.turnCount ?? 0;
+    // That finishes its first turn, and runs while the first searches have no script yet.
+    return turnCount === 1 && isWaiting(cause, progressOf(cause)) ? -1 : turnCount;
+  };
   const rankOf = (cause: ReportedCause): number[] => [
+    turnOf(cause),
     Number(cause.regression === undefined),
     Number(!isNews(cause)),
     Number(cause.knownBug !== undefined),
     rankOfSeverity(cause.severity),
   ];
   const differenceOf = (a: number[], b: number[]): number => a.map((one, at) => one - (b[at] ?? 0)).find(Boolean) ?? 0;
-  return causes.filter(isDue).toSorted((a, b) => differenceOf(rankOf(a), rankOf(b)));
+  return causes
+    .filter((cause) => matters(cause) && !isDone(cause, progressOf(cause)))
+    .toSorted((a, b) => differenceOf(rankOf(a), rankOf(b)));
 }

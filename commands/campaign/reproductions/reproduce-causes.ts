@@ -2,20 +2,31 @@
 // each cause that matters, and tries it on real servers. It never changes the outcome.
 
 import {readFileSync} from 'node:fs';
-import {join, posix} from 'node:path';
+import {join} from 'node:path';
 import {must} from '../../../base/assert.ts';
 import {reasonOf} from '../../../base/host/file-failure.ts';
 import {readText} from '../../../base/host/files.ts';
 import {NoAnswer, Pool, workerNamed} from '../../../base/host/pool.ts';
 import {RECORD_FILE} from '../../../base/run-files.ts';
 import type {BugReport} from '../../../explain/bug-report/bug-report.ts';
-import {CONFIRM_SECONDS, type TriedReport, tried} from '../../../explain/bug-report/report-files.ts';
+import type {TimeLimit} from '../../../explain/bug-report/confirm.ts';
+import {CONFIRM_SECONDS, confirmationOf, type TriedReport, tried} from '../../../explain/bug-report/report-files.ts';
 import type {Build} from '../../../history/overrides.ts';
 import type {ReportedCause} from '../../../reports/campaign/campaign-report.ts';
 import {nameText} from '../../../reports/campaign/named.ts';
 import type {Secret} from '../../../runs/secrecy/secret.ts';
-import {folderOfCause, saveEncrypted, saveReproduction} from './cause-folder.ts';
-import {dueCauses} from './due-causes.ts';
+import {recordNameOf} from './cause-folder.ts';
+import type {NightReproductions} from './night-reproductions.ts';
+import {
+  awaitsRun,
+  encryptedOf,
+  hasScript,
+  noReproduction,
+  type Reproduction,
+  reproductionOf,
+  scriptOn,
+  withConfirmation,
+} from './reproduction.ts';
 import type {ReproductionTask} from './reproduction-worker.ts';
 
 /** In less, a night would have hardly any runs. */
@@ -27,7 +38,8 @@ const SECONDS_OF_ONE = 60;
 /** Of the time that is left: how long a search begins new trials if other causes wait, and if none does. */
 const SHARE_OF_ONE = 0.25;
 const SHARE_OF_LAST = 0.5;
-/** If the time is short, it is better spent on a few causes than divided among all. */
+/** If the time is short, it is better spent on a few causes than divided among all. Each further turn gets as much more. */
+const SEARCH_SECONDS_MIN = 20;
 const CONFIRM_SECONDS_MIN = 20;
 /** For a script that links a program first. */
 const COMPILING_SECONDS_MIN = 45;
@@ -40,59 +52,155 @@ export const secondsForReproductions = (limitSeconds: number, dueCount: number):
 
 export interface ReproduceOptions {
   readonly out: string;
+  readonly reproductions: NightReproductions;
   readonly seconds: number;
   /** Ends the step early. */
   readonly signal: AbortSignal;
   readonly threadCount: number;
   /** Those of earlier nights, among which a regression has the one that lacks it. */
+  readonly earlierBuilds: readonly Build[];
+  /** Tonight's, on which the scripts of earlier nights run. */
   readonly builds: readonly Build[];
   readonly secret: Secret | undefined;
   readonly warn: (line: string) => void;
 }
 
 /** `causesNow` is asked again and again, because the night still compares and shrinks its causes. */
-export async function reproduceCauses(
-  causesNow: () => readonly ReportedCause[],
-  options: ReproduceOptions,
-): Promise<void> {
-  const {seconds, signal, builds, threadCount} = options;
-  const untilMs = performance.now() + seconds * 1000;
-  const secondsLeft = (): number => (signal.aborted ? 0 : Math.max(0, untilMs - performance.now()) / 1000);
-  const program = workerNamed('reproduction-worker', import.meta.url);
-  const pool = new Pool<ReproductionTask, BugReport>({program, threadCount});
-  const begun = new Set<string>();
-  const waiting = (): ReportedCause[] => dueCauses(causesNow()).filter(({name}) => !begun.has(name));
-  // Scripts mostly wait, so they run beside the searches. They follow each other, or their servers would time out.
-  let [confirming, unconfirmedCount] = [Promise.resolve(), 0];
+export const reproduceCauses = (causesNow: () => readonly ReportedCause[], options: ReproduceOptions): Promise<void> =>
+  new Step(causesNow, options).run();
 
-  const confirmOne = async (cause: ReportedCause, report: BugReport): Promise<void> => {
-    const left = secondsLeft();
-    const share = left / (unconfirmedCount-- + waiting().length);
-    if (left === 0) return;
-    const least = report.script?.source === undefined ? CONFIRM_SECONDS_MIN : COMPILING_SECONDS_MIN;
-    const own = Math.min(left, CONFIRM_SECONDS, Math.max(least, share));
-    const {regression} = causesNow().find(({name}) => name === cause.name) ?? cause;
-    const baseline = builds.find(({sha256}) => sha256 === regression?.without.sha256);
-    await save(cause, await tried(report, baseline, {seconds: own, signal}), options);
-  };
-  const writeOne = async (cause: ReportedCause, isLast: boolean): Promise<void> => {
-    const searchSeconds = secondsLeft() * (isLast ? SHARE_OF_LAST : SHARE_OF_ONE);
-    const late = AbortSignal.timeout(Math.ceil(1000 * secondsLeft()));
-    const report = await pool.run({...(await taskOf(cause, options)), searchSeconds}, AbortSignal.any([signal, late]));
-    await save(cause, {report, confirmation: {untried: 'the night had no time left'}}, options);
-    if (report.script === undefined) return;
-    unconfirmedCount++;
-    confirming = confirming.then(() => orWarn(cause, options, () => confirmOne(cause, report)));
-  };
-  const writeOneByOne = async (): Promise<void> => {
-    for (let [cause, other] = waiting(); cause !== undefined && secondsLeft() > 0; [cause, other] = waiting()) {
-      const own = cause;
-      begun.add(own.name);
-      await orWarn(own, options, () => writeOne(own, other === undefined));
+type Script = NonNullable<BugReport['script']>;
+
+class Step {
+  private readonly causesNow: () => readonly ReportedCause[];
+  private readonly options: ReproduceOptions;
+  private readonly untilMs: number;
+  private readonly pool: Pool<ReproductionTask, BugReport | undefined>;
+  private readonly begun = new Set<string>();
+  /** Scripts mostly wait, so they run beside the searches. They follow each other, or their servers would time out. */
+  private confirming = Promise.resolve();
+  private unconfirmedCount = 0;
+
+  constructor(causesNow: () => readonly ReportedCause[], options: ReproduceOptions) {
+    this.causesNow = causesNow;
+    this.options = options;
+    this.untilMs = performance.now() + options.seconds * 1000;
+    const program = workerNamed('reproduction-worker', import.meta.url);
+    this.pool = new Pool({program, threadCount: options.threadCount});
+  }
+
+  async run(): Promise<void> {
+    const threads = Array.from({length: this.options.threadCount}, () => this.takeTurns());
+    await Promise.all(threads).finally(() => this.pool.close());
+    await this.confirming;
+  }
+
+  private secondsLeft(): number {
+    return this.options.signal.aborted ? 0 : Math.max(0, this.untilMs - performance.now()) / 1000;
+  }
+
+  private waiting(): ReportedCause[] {
+    return this.options.reproductions.due(this.causesNow()).filter(({name}) => !this.begun.has(name));
+  }
+
+  private async takeTurns(): Promise<void> {
+    const {reproductions, builds} = this.options;
+    for (let [cause, other] = this.waiting(); cause && this.secondsLeft() > 0; [cause, other] = this.waiting()) {
+      this.begun.add(cause.name);
+      const old = reproductions.of(cause);
+      const script = old && awaitsRun(old.progress, cause.regression !== undefined) && scriptOn(builds, old);
+      if (old && script) this.goOnWith(cause, old, script);
+      else await this.search(cause, old, other === undefined);
     }
-  };
-  await Promise.all(Array.from({length: threadCount}, writeOneByOne)).finally(() => pool.close());
-  await confirming;
+  }
+
+  private goOnWith(cause: ReportedCause, old: Reproduction, script: Script): void {
+    const turn = old.progress.turnCount + 1;
+    this.confirmLater(cause, script, turn, async (baseline, limit) => {
+      const confirmation = await confirmationOf(script, baseline, limit);
+      const isWhole = limit.seconds >= leastSecondsOf(script);
+      const next = withConfirmation(old, confirmation, turn);
+      // The last moments of a night are no turn.
+      if (isWhole || !awaitsRun(next.progress, baseline !== undefined)) this.options.reproductions.save(cause, next);
+    });
+  }
+
+  private async search(cause: ReportedCause, old: Reproduction | undefined, isLast: boolean): Promise<void> {
+    const {signal, reproductions} = this.options;
+    const [left, turn] = [this.secondsLeft(), (old?.progress.turnCount ?? 0) + 1];
+    const least = Math.min(turn * SEARCH_SECONDS_MIN, left * SHARE_OF_LAST);
+    const searchSeconds = Math.max(least, left * (isLast ? SHARE_OF_LAST : SHARE_OF_ONE));
+    const keepOld = (): void =>
+      old && reproductions.save(cause, {...old, progress: {...old.progress, turnCount: turn}});
+    const giveUp = (reason: string): void =>
+      Object.keys(old?.files ?? {}).length > 0 ? keepOld() : reproductions.save(cause, noReproduction(reason, turn));
+    try {
+      const end = AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(1000 * left))]);
+      const report = await this.pool
+        .run({...(await taskOf(cause, this.options)), searchSeconds}, end)
+        .catch(unlessLate);
+      if (report === undefined) {
+        if (searchSeconds >= SEARCH_SECONDS_MIN && !signal.aborted)
+          giveUp('the search for its steps has not ended in time');
+      } else if (report.script === undefined && old !== undefined && hasScript(old)) keepOld();
+      else await this.saveAndConfirm(cause, report, turn);
+    } catch (error) {
+      giveUp(this.warnOf(cause, error));
+    }
+  }
+
+  private async saveAndConfirm(cause: ReportedCause, report: BugReport, turn: number): Promise<void> {
+    const {reproductions, secret} = this.options;
+    const save = async (one: TriedReport): Promise<void> =>
+      reproductions.save(
+        cause,
+        cause.withheld === undefined
+          ? reproductionOf(one, turn)
+          : await encryptedOf(one, turn, must(secret, 'its record was decrypted')),
+      );
+    await save({report: report.withStall ?? report, confirmation: {untried: 'the night had no time left'}});
+    if (report.script !== undefined)
+      this.confirmLater(cause, report.script, turn, async (baseline, limit) =>
+        save(await tried(report, baseline, limit)),
+      );
+  }
+
+  private confirmLater(
+    cause: ReportedCause,
+    script: Script,
+    turn: number,
+    confirm: (baseline: Build | undefined, limit: TimeLimit) => Promise<void>,
+  ): void {
+    const {signal, earlierBuilds} = this.options;
+    this.unconfirmedCount++;
+    const now = async (): Promise<void> => {
+      const left = this.secondsLeft();
+      const share = left / (this.unconfirmedCount-- + this.waiting().length);
+      if (left === 0) return;
+      const seconds = Math.min(left, CONFIRM_SECONDS, Math.max(turn * leastSecondsOf(script), share));
+      const {regression} = this.causesNow().find(({name}) => name === cause.name) ?? cause;
+      await confirm(
+        earlierBuilds.find(({sha256}) => sha256 === regression?.without.sha256),
+        {seconds, signal},
+      );
+    };
+    this.confirming = this.confirming.then(now).catch((error: unknown) => void this.warnOf(cause, error));
+  }
+
+  /** Returns the reason for the entry. That of the error can quote the run, and have paths of this machine. */
+  private warnOf(cause: ReportedCause, error: unknown): string {
+    const reason = cause.withheld === undefined ? `: ${reasonOf(error)}` : '';
+    this.options.warn(`warning: no reproduction of ${nameText(cause)}${reason}`);
+    return 'an error has ended the search for its steps';
+  }
+}
+
+const leastSecondsOf = ({source}: Script): number =>
+  source === undefined ? CONFIRM_SECONDS_MIN : COMPILING_SECONDS_MIN;
+
+function unlessLate(error: unknown): undefined {
+  if (error instanceof NoAnswer && ['abandoned', 'not-started'].includes(error.why)) return undefined;
+  throw error;
 }
 
 async function taskOf(
@@ -105,23 +213,6 @@ async function taskOf(
     return {recordText, recordName: RECORD_FILE, isWithheld: true};
   }
   const record = must(cause.record, 'a cause without a record is not due');
-  const recordName = posix.relative(folderOfCause(cause), record);
+  const recordName = recordNameOf(cause) ?? record;
   return {recordText: readText(join(out, record)), recordName, isWithheld: false};
-}
-
-async function save(cause: ReportedCause, report: TriedReport, options: ReproduceOptions) {
-  const folder = join(options.out, folderOfCause(cause));
-  if (cause.withheld === undefined) saveReproduction(folder, report);
-  else await saveEncrypted(folder, report, must(options.secret, 'its record was decrypted'));
-}
-
-async function orWarn(cause: ReportedCause, {warn}: ReproduceOptions, work: () => Promise<void>): Promise<void> {
-  try {
-    await work();
-  } catch (error) {
-    const isLate = error instanceof NoAnswer && ['abandoned', 'not-started'].includes(error.why);
-    // The reason can quote the run.
-    const reason = isLate ? ': the time has ended' : cause.withheld === undefined ? `: ${reasonOf(error)}` : '';
-    warn(`warning: no reproduction of ${nameText(cause)}${reason}`);
-  }
 }

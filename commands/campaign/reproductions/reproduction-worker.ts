@@ -18,7 +18,8 @@ export interface ReproductionTask {
   readonly searchSeconds: number;
 }
 
-serve(({recordText, recordName, isWithheld, searchSeconds}: ReproductionTask): BugReport => {
+/** Undefined: the time has ended first. */
+serve(({recordText, recordName, isWithheld, searchSeconds}: ReproductionTask): BugReport | undefined => {
   const untilMs = performance.now() + searchSeconds * 1000;
   let isCutShort = false;
   endSearchesWhen(() => {
@@ -31,6 +32,5 @@ serve(({recordText, recordName, isWithheld, searchSeconds}: ReproductionTask): B
     : mainFinding(record);
   const report = bugReportOf(record, must(finding, 'the run of a cause has failed'), recordName);
   // Its obstacle would say that steps do not fail which were never tried.
-  if (isCutShort && report.script === undefined) throw new Error('the time has ended');
-  return report;
+  return isCutShort && report.script === undefined ? undefined : report;
 });
