@@ -9,7 +9,7 @@ import {RECORD_FILE, SMALL_FILE} from '../../base/run-files.ts';
 import {bugReportOf} from '../../explain/bug-report/bug-report.ts';
 import {MAIN_FILE} from '../../explain/bug-report/go-package.ts';
 import {securityText} from '../../explain/bug-report/markdown.ts';
-import {CONFIRM_SECONDS, filesOf, REPORT_FILE, tried} from '../../explain/bug-report/report-files.ts';
+import {CONFIRM_SECONDS, filesOf, REPORT_FILE, type TriedReport, tried} from '../../explain/bug-report/report-files.ts';
 import {SCRIPT_FILE} from '../../explain/bug-report/script-file.ts';
 import {PATCH_FILE} from '../../explain/bug-report/stall-patch.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
@@ -23,6 +23,7 @@ import {fixesOf} from '../../runs/causes/names.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {EXIT_OK, exitCodeOf} from '../exit-code.ts';
 import {announce, buildsAt} from '../options/binary-option.ts';
+import {showsProgress} from '../output/busy.ts';
 import {explainOutput} from './explain.ts';
 import {OF_BUG_REPORT, recordIn} from './record-in.ts';
 import {recordOfCause} from './record-of-cause.ts';
@@ -53,13 +54,20 @@ export async function bugReportCommand(
     console.log(json ? JSON.stringify({verdict: 'unknown', message: text}) : text);
     return exitCodeOf('unknown');
   }
-  const {report, confirmation} = await tried(bugReportOf(small, finding, SMALL_FILE), baseline, {
-    seconds: CONFIRM_SECONDS,
-  });
-  const {title, script, test, patch, obstacle} = report;
+  tell('Looking for steps that need no etcdsim…');
+  const untried = bugReportOf(small, finding, SMALL_FILE);
   const known = await knownBugsIn(small, smallPath);
-  for (const [name, text] of Object.entries(filesOf({report, confirmation}, known)))
-    writeText(join(folder, name), text);
+  const write = (one: TriedReport): void => {
+    for (const [name, text] of Object.entries(filesOf(one, known))) writeText(join(folder, name), text);
+  };
+  if (untried.script?.builds['etcd'] !== undefined) {
+    // Whoever does not wait for the servers has the files all the same.
+    write({report: untried, confirmation: {untried: 'the command was stopped'}});
+    tell(`Trying ${join(folder, SCRIPT_FILE)} on real servers, for at most ${CONFIRM_SECONDS / 60} minutes…`);
+  }
+  const {report, confirmation} = await tried(untried, baseline, {seconds: CONFIRM_SECONDS});
+  const {title, script, test, patch, obstacle} = report;
+  write({report, confirmation});
   const files = {
     report: join(folder, REPORT_FILE),
     script: script && join(folder, SCRIPT_FILE),
@@ -84,6 +92,11 @@ export async function bugReportCommand(
     console.log([`${title}.`, ...rows, ...notes].join('\n'));
   }
   return EXIT_OK;
+}
+
+/** It is progress, so it goes to standard error. */
+function tell(line: string): void {
+  if (showsProgress()) console.error(line);
 }
 
 /** A sentence for each bug whose fix makes the run pass, so that nobody reports it again. Only the model can have single fixes. */

@@ -24,6 +24,7 @@ import type {Seen} from '../story/seen.ts';
 import {storyOf} from '../story/tell.ts';
 import {throughLines} from '../story/through.ts';
 import {answerRace} from './answer-race.ts';
+import {ACTIONS_MAX} from './candidates.ts';
 import {actionsOf, dependsOnTiming, type FailingScript, failingScript} from './failing-script.ts';
 import {goName} from './go-literal.ts';
 import {MAIN_FILE, mainWithClient, PLAIN_MAIN} from './go-package.ts';
@@ -40,19 +41,8 @@ import {type StallPatch, stallPatch} from './stall-patch.ts';
 import {type Stall, stallLines, stallsAt} from './stalls.ts';
 import {tlsScript} from './tls-script.ts';
 
-/** Faults that only change when things happen, so that chance can stand in for them. */
-const FAULTS_OF_TIMING = [
-  'stalls',
-  'function',
-  'failpoint',
-  'slow-disk',
-  'stall-disk',
-  'bad-link',
-  'hold-message',
-  'block-log',
-];
-/** A run that is not shrunk mostly has some. A crash long after the last start seldom needs more than a kill in their place. */
-const FAULTS_LIKE_KILL = ['power-off', 'reset-connections'];
+/** All other faults change when things happen, or restart a member, so chance and a kill can stand in for them. */
+const FAULTS_OF_DAMAGE = ['fsync-error', 'disk-full', 'bad-sectors', 'disk-error', 'ignored-directory-fsync', 'clock'];
 /** With so many runs, a test that fails in one of four rarely passes. */
 const TEST_COUNT = 20;
 
@@ -109,7 +99,7 @@ export function bugReportOf(record: RunRecord, finding: Finding, recordName: str
   const known = finding.check === 'tls' ? undefined : obstacleIn(record, transcript, finding);
   const script = known === undefined ? stepsOf(record, transcript, finding) : undefined;
   if (script === undefined) {
-    const obstacle = `There is no script and no Go test, because ${known ?? whyNoScriptFails(record, finding)}.`;
+    const obstacle = `There is no script and no Go test, because ${known ?? whyNoScriptFails(record, transcript, finding)}.`;
     return {title, obstacle, parts: {...parts, reproduction: {obstacle}}};
   }
   const comment = [`this failure: ${guaranteeOf(finding).title}.`, '', ...parts.versions];
@@ -163,12 +153,11 @@ function stepsOf(record: RunRecord, transcript: Transcript, finding: Finding): F
   const inSequence = failingScript(record, transcript, finding);
   if (inSequence !== undefined || virtualEngineOf(record).program === 'model') return inSequence;
   const onLeftData = leftDataScript(record, transcript, finding);
-  const others = otherFaultsIn(record, finding).filter((kind) => !FAULTS_OF_TIMING.includes(kind));
-  if (onLeftData !== undefined || others.some((kind) => !FAULTS_LIKE_KILL.includes(kind))) return onLeftData;
+  if (onLeftData !== undefined) return onLeftData;
   const actions = actionsOf(record, transcript, finding, finding.atUs ?? Number.POSITIVE_INFINITY);
-  return (
-    raceScript(actions, transcript, finding) ?? (others.length === 0 ? answerRace(actions, record, finding) : undefined)
-  );
+  const isRace = !otherFaultsIn(record, finding).some((kind) => FAULTS_OF_DAMAGE.includes(kind));
+  const race = isRace ? (raceScript(actions, transcript, finding) ?? answerRace(actions, record, finding)) : undefined;
+  return race !== undefined && race.actions.length <= ACTIONS_MAX ? race : undefined;
 }
 
 interface Subject {

@@ -40,6 +40,20 @@ export function withBursts(actions: readonly Action[]): Action[] {
   });
 }
 
+/** Many like watches of one stream are requested at once, at the place of the first. */
+export function withWatchBursts(actions: readonly Action[]): Action[] {
+  const keyOf = (action: Action): string | undefined =>
+    action.do === 'watch' && 'create_request' in action.request
+      ? JSON.stringify([action.stream, action.request])
+      : undefined;
+  const kinds = Map.groupBy(actions, keyOf);
+  return actions.flatMap((action) => {
+    const same = kinds.get(keyOf(action) ?? '') ?? [];
+    if (action.do !== 'watch' || same.length < BURST_COUNT_MIN) return [action];
+    return same[0] === action ? [{...action, count: same.length}] : [];
+  });
+}
+
 /** If many requests come at once, they are the likely trigger, so only those of their RPCs stay. */
 export function onlyCrowds(actions: readonly Action[]): readonly Action[] {
   const crowded = actions.flatMap((action) => (action.do === 'burst' && action.count > 1 ? [action.rpc] : []));

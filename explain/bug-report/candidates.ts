@@ -3,32 +3,49 @@
 import {canChange} from '../../base/rpcs.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {type Action, type ActionOf, PROXY, rpcOf} from '../script/script.ts';
-import {onlyCrowds, withBursts} from './bursts.ts';
+import {onlyCrowds, withBursts, withWatchBursts} from './bursts.ts';
 import {PROMISES} from './go-client-helpers.ts';
 import {isRepeatedWrite, withLostResponse} from './lost-response.ts';
-import {comparable, onlyOwnCalls} from './through-proxy.ts';
+import {onlyRelated, withoutAuth} from './related-actions.ts';
+import {comparable, onlyOwnCalls, withOutage} from './through-proxy.ts';
+
+/** Each trial executes all of them several times. */
+export const ACTIONS_MAX = 2_000;
+/** A script that is no longer is cheap enough as it is. */
+const SHORT_ACTIONS_MAX = 40;
+
+const withoutRestarts = (actions: readonly Action[]): Action[] =>
+  actions.filter((action, at) => at === 0 || !['stop', 'start'].includes(action.do));
 
 export function candidatesOf(ofRun: readonly Action[], finding: Finding): (readonly Action[])[] {
   const {check, rule} = finding;
-  const plain = comparable(ofRun, finding);
+  const plain = withWatchBursts(comparable(ofRun, finding));
   const actions = check === 'hangs' || rule in PROMISES ? withBursts(plain) : plain;
   const patient = withAwaitedCompactions(actions);
   const calm = patient.filter((action) => action.do !== 'cut' && action.do !== 'signal');
   const simplest = onOneMember(calm);
-  const steady = simplest.filter((action, at) => at === 0 || !['stop', 'start'].includes(action.do));
+  const steady = withoutRestarts(simplest);
   const connected = steady.filter((action) => action.do !== 'isolate');
+  const first = check === 'hangs' ? onlyCrowds(connected) : onlyOwnCalls(connected);
+  const related =
+    actions.length > SHORT_ACTIONS_MAX ? (some: readonly Action[]) => onlyRelated(some, finding) : () => [];
   const all = isRepeatedWrite(finding)
     ? withLostResponse(connected, finding)
     : [
-        check === 'hangs' ? onlyCrowds(connected) : onlyOwnCalls(connected),
+        withoutAuth(related(first)),
+        first,
+        withOutage(withoutAuth(onlyRelated(first, finding))),
         onlyOwnCalls(steady),
         steady,
+        related(simplest),
         simplest,
         calm,
+        related(patient),
         patient,
         actions,
       ];
-  return [...new Map(all.map((one) => [JSON.stringify(one), one])).values()];
+  const fitting = all.filter(({length}) => length > 0 && length <= ACTIONS_MAX);
+  return [...new Map(fitting.map((one) => [JSON.stringify(one), one])).values()];
 }
 
 /** Without `physical`, a compaction goes on after its response, and in real time the next step races with it. */

@@ -5,7 +5,7 @@ import {type Fields, fieldsOf, textOf} from '../../cluster/protocol/generator/bi
 import {type FieldShape, type Plain, sharedCodec} from '../../cluster/protocol/generator/codec.ts';
 import type {Through} from '../../history/through.ts';
 import {defaultOf, listAt, messagesAt, responseTypeOf, valueAt} from '../script/messages.ts';
-import {nameInPeerUrl} from '../script/script.ts';
+import {LISTED_WATCHES_MAX, nameInPeerUrl} from '../script/script.ts';
 
 export interface Fact {
   /** Fields and indexes, from the response down. */
@@ -111,7 +111,7 @@ function valueFacts({kind, message, values}: FieldShape, value: Plain, path: Fac
 
 /**
  * One line for each thing that a stream has delivered, by watch. Whether progress is reported depends on timing, so a
- * notification only shows in an event that it has overtaken. go-helpers.ts writes the same lines.
+ * notification only shows in an event that it has overtaken. go-watch-helpers.ts writes the same lines.
  */
 export function eventsFact(responses: readonly Fields[], hasHeaders = false): Fact {
   const lines: {readonly id: number; readonly text: string}[] = [];
@@ -119,7 +119,7 @@ export function eventsFact(responses: readonly Fields[], hasHeaders = false): Fa
   const notified = new Map<number, number>();
   for (const response of responses) {
     const id = Number(response['watch_id'] ?? 0);
-    const add = (text: string): void => void lines.push({id, text: `watch ${id}: ${text}`});
+    const add = (text: string): void => void lines.push({id, text});
     const events = messagesAt(response, 'events');
     if (response['compact_revision'] !== undefined) add(`compacted at revision ${response['compact_revision']}`);
     else if (response['canceled'] === true) add('cancelled');
@@ -131,7 +131,16 @@ export function eventsFact(responses: readonly Fields[], hasHeaders = false): Fa
         if (id === -1 || id === one) notified.set(one, Number(valueAt(response, ['header', 'revision']) ?? 0));
     for (const event of events) add(eventText(event, notified.get(id) ?? 0));
   }
-  return {path: ['events'], kind: 'events', value: lines.toSorted((a, b) => a.id - b.id).map(({text}) => text)};
+  const watches = [
+    ...Map.groupBy(
+      lines.toSorted((a, b) => a.id - b.id),
+      ({id}) => id,
+    ).values(),
+  ];
+  const kinds = Map.groupBy(watches, (own) => own.map(({text}) => text).join('\n'));
+  const listed =
+    watches.length > LISTED_WATCHES_MAX ? [...kinds.values()].flatMap((same) => same.slice(0, 1)) : watches;
+  return {path: ['events'], kind: 'events', value: listed.flat().map(({id, text}) => `watch ${id}: ${text}`)};
 }
 
 function eventText(event: Fields, notifiedRevision: number): string {

@@ -1,8 +1,10 @@
 // explain/bug-report/go-client-helpers.ts: the Go code with which an exported test starts an application of etcd's Go client, and reads
 // what that reports of the client (history/driver-events.ts). See go-helpers.ts.
 
+import type {Finding} from '../../history/findings/finding.ts';
 import type {RuleName} from '../../history/findings/rules.ts';
 import {LOSS_US, PATIENCE_US, PROXY} from '../script/script.ts';
+import {constantPartOf} from './crash-sign.ts';
 import {ADDRESSES_VARIABLE, MAIN_FILE} from './go-package.ts';
 
 const START_CLIENT = `
@@ -108,10 +110,16 @@ export const GO_CLIENT_HELPERS: readonly (readonly [call: string, code: string])
 
 const wrongIf = (condition: string): string[] => [`if ${condition} {`, '\twrong[len(wrong)] = report', '}'];
 
+/** What tells one breach of a promise from another. */
+export const detailOf = ({detail, error = ''}: Finding): string | undefined => detail ?? constantPartOf(error);
+
+/** In a judge, it stands for that. */
+export const DETAIL = '<detail>';
+
 /** For the promises of the client that no response shows: the body of a judge for `broken`, as in checkers/client/. */
 export const PROMISES: Readonly<Partial<Record<RuleName, readonly string[]>>> = {
   'context-outlived': [
-    'if event == "outlives" {',
+    `if event == "outlives" && strings.HasSuffix(fmt.Sprint(report["what"]), ${DETAIL}) {`,
     '\twrong[report["id"]] = fmt.Sprint(report["what"], " has outlived its context")',
     '} else if event == "returned" {',
     '\tdelete(wrong, report["id"])',
@@ -119,7 +127,7 @@ export const PROMISES: Readonly<Partial<Record<RuleName, readonly string[]>>> = 
   ],
   'watch-closed-silently': wrongIf('event == "watch-closed" && report["error"] == nil'),
   'watch-not-resumed': wrongIf(
-    'event == "watch-closed" && report["requiresLeader"] == false && strings.Contains(fmt.Sprint(report["error"]), "code:Unavailable")',
+    `event == "watch-closed" && report["requiresLeader"] == false && strings.Contains(fmt.Sprint(report["error"]), "code:Unavailable") && strings.Contains(fmt.Sprint(report["error"]), ${DETAIL})`,
   ),
   'lease-keys-wrong': [
     'sorted := func(side any) string {',

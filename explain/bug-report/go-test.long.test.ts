@@ -122,6 +122,7 @@ function ofOtherActions() {
   return [
     script([]),
     script([...VARIANTS.map(watch), {do: 'events', stream: 1}], ok([eventsFact([filled('WatchResponse', 0)])])),
+    script([{...watch(0), count: 600}, ofMember('is-running')]),
     script([watch(0), {do: 'close', stream: 1}, ofMember('is-running')]),
     script([ofMember('stop', {signal: 'SIGKILL'}), START, ofMember('stop', {signal: 'SIGTERM'}), START]),
     script([ofMember('identify', {variable: idOf('m1')}), ofMember('lead', {among: ['m1']}), ofMember('is-running')]),

@@ -21,7 +21,7 @@ import {
 } from '../script/script.ts';
 import type {Fact} from './facts.ts';
 import {demandedAt, type FailingScript} from './failing-script.ts';
-import {PROMISES} from './go-client-helpers.ts';
+import {DETAIL, PROMISES} from './go-client-helpers.ts';
 import {GO_CLUSTER, GO_HELPERS, GO_IMPORTS} from './go-helpers.ts';
 import {goBytes, goMessage, goName, goTemplate, goText, goVariable, packageOf} from './go-literal.ts';
 import {JUDGES} from './go-race-judges.ts';
@@ -156,7 +156,9 @@ class BodyWriter {
       case 'promise':
         return [
           'require.Empty(t, c.broken(func(event string, report map[string]any, wrong map[any]any) {',
-          ...(PROMISES[action.rule] ?? []).map((line) => `\t${line}`),
+          ...(PROMISES[action.rule] ?? []).map(
+            (line) => `\t${line.replace(DETAIL, () => goText(action.detail ?? ''))}`,
+          ),
           '}))',
         ];
       case 'secure':
@@ -316,7 +318,9 @@ class BodyWriter {
     const opened = `${stream} := c.watch(${[this.receiverOf(action), ...metadataOf(action)].join(', ')})`;
     const isOpen = this.streams.has(action.stream);
     this.streams.add(action.stream);
-    return [...(isOpen ? [] : [opened]), `${stream}.send(${goMessage('WatchRequest', action.request)})`];
+    const message = goMessage('WatchRequest', action.request);
+    const sent = action.count === undefined ? `send(${message})` : `sendMany(${action.count}, ${message})`;
+    return [...(isOpen ? [] : [opened]), `${stream}.${sent}`];
   }
 }
 

@@ -10,14 +10,14 @@ import {listed} from '../../reports/format.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import {isScriptable} from '../script/fault-actions.ts';
 import {faultWords} from '../story/words.ts';
+import {ACTIONS_MAX} from './candidates.ts';
 import {crashSignOf} from './crash-sign.ts';
 import {PROMISES} from './go-client-helpers.ts';
 
-/** Each trial executes all of them several times. */
-const CALLS_MAX = 2_000;
+const TOO_LONG = 'the run has too many requests';
 
 /** What no script has, whatever the failure needs. */
-export function obstacleIn(record: RunRecord, {starts, calls}: Transcript, finding: Finding): string | undefined {
+export function obstacleIn(record: RunRecord, {starts}: Transcript, finding: Finding): string | undefined {
   if (finding.check === 'program' && clientOf(virtualEngineOf(record)) !== undefined)
     return 'it is your program that has failed';
   if (isRace(finding)) return 'a data race shows in no response';
@@ -29,8 +29,7 @@ export function obstacleIn(record: RunRecord, {starts, calls}: Transcript, findi
     crashSignOf(finding);
   if (checkNamed(finding.check).needs === 'functions' && !isSeen)
     return 'they compare only responses, and this failure needs a look at the process';
-  if (record.excerpt !== undefined || calls.filter(({host}) => host !== 'status').length > CALLS_MAX)
-    return 'the run has too many requests';
+  if (record.excerpt !== undefined) return TOO_LONG;
   if (record.releases.some(isV2Only)) return 'a release of the run has only the v2 API';
   if (record.earlier !== undefined || starts.some(({spec}) => spec.forceNewCluster || spec.isOther === true))
     return 'the run restores a cluster, or has a second one';
@@ -50,8 +49,9 @@ export function otherFaultsIn({timeline}: RunRecord, {atUs: foundUs = Number.POS
   return [...new Set(kinds)];
 }
 
-export function whyNoScriptFails(record: RunRecord, finding: Finding): string {
+export function whyNoScriptFails(record: RunRecord, {calls}: Transcript, finding: Finding): string {
   if (finding.check === 'tls') return 'it needs a certificate that changes during the run';
+  if (calls.filter(({host}) => host !== 'status').length > ACTIONS_MAX) return TOO_LONG;
   const kinds = otherFaultsIn(record, finding);
   return kinds.length === 0
     ? 'its steps do not fail if they follow each other: the failure needs exact timing, or shows only inside a member or in its files'

@@ -42,10 +42,12 @@ import {
   variablesUsedBy,
 } from '../script/script.ts';
 import {eventsFact, type Fact, factsOf, factsThrough, joinedRange} from './facts.ts';
+import {detailOf} from './go-client-helpers.ts';
 import {Links} from './play-links.ts';
 
 export type Result =
-  | {readonly kind: 'ok'; readonly facts: readonly Fact[]}
+  /** `hasEnded`: a stream of watches has, so it owes nothing more. */
+  | {readonly kind: 'ok'; readonly facts: readonly Fact[]; readonly hasEnded?: boolean}
   /** `rejected`: etcd has decided so. `unavailable`: it may have succeeded at another moment. `exited`: the member has. `broken`: a promise is. */
   | {
       readonly kind: 'rejected' | 'unavailable' | 'exited' | 'broken';
@@ -69,6 +71,7 @@ type Answer = {readonly kind: 'answered'; readonly response: Fields} | Failure;
 interface WatchStream {
   readonly stream: ClientStream;
   readonly responses: Fields[];
+  hasEnded?: true;
 }
 
 const DONE: Result = {kind: 'ok', facts: []};
@@ -198,14 +201,14 @@ class Player {
     return DONE;
   }
 
-  private promise({rule}: ActionOf<'promise'>): Result {
+  private promise({rule, detail}: ActionOf<'promise'>): Result {
     const {port, proxy} = this;
     this.links.isolate(false);
     proxy?.heal();
     const phases = proxy?.finish();
     for (let next = phases?.next(); next?.done === false; next = phases?.next(true))
       port.passTime(Math.max(1, next.value.untilUs - port.nowUs()));
-    const broken = port.recorder.reported.find((one) => one.rule === rule);
+    const broken = port.recorder.reported.find((one) => one.rule === rule && detailOf(one) === detail);
     return broken === undefined ? DONE : {kind: 'broken', error: broken.message};
   }
 
@@ -366,9 +369,10 @@ class Player {
     if (stream === undefined) return NO_ANSWER;
     const open = this.streams.getOrInsertComputed(action.stream, () => ({stream, responses: []}));
     const createdCount = (): number => received(open).filter(({created}) => created === true).length;
-    const wanted = createdCount() + (action.request['create_request'] === undefined ? 0 : 1);
+    const {count = 1} = action;
+    const wanted = createdCount() + (action.request['create_request'] === undefined ? 0 : count);
     const late = after(env.clock, CALL_US);
-    stream.send(request);
+    for (let turn = 0; turn < count; turn++) stream.send(request);
     while (createdCount() < wanted && !late.ready()) yield* sleepUs(env.clock, LOOK_US / 10);
     return DONE;
   }
@@ -381,7 +385,8 @@ class Player {
       return DONE;
     }
     yield* sleepUs(env.clock, EVENTS_US);
-    return {kind: 'ok', facts: [eventsFact(received(open), action.hasHeaders)]};
+    const facts = [eventsFact(received(open), action.hasHeaders)];
+    return {kind: 'ok', facts, ...(open.hasEnded && {hasEnded: true})};
   }
 
   private *repeat(env: Env, request: Request, isFinal: (answer: Answer) => boolean): Fiber<Answer> {
@@ -476,10 +481,12 @@ function* wholeStream(env: Env, stream: ClientStream): Fiber<object[] | Failure>
   }
 }
 
-function received({stream: {receive}, responses}: WatchStream): readonly Fields[] {
+function received(open: WatchStream): readonly Fields[] {
+  const {receive} = open.stream;
   while (receive.ready()) {
     const event = receive.take();
-    if (event.kind === 'message') responses.push(plainResponse(WATCH, event.message));
+    if (event.kind === 'message') open.responses.push(plainResponse(WATCH, event.message));
+    else open.hasEnded = true;
   }
-  return responses;
+  return open.responses;
 }

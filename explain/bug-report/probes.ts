@@ -4,7 +4,7 @@
 import {textOf} from '../../cluster/protocol/generator/bindings.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {type Action, type ActionOf, PROXY, type Request, rpcOf, type Start, type Variable} from '../script/script.ts';
-import {PROMISES} from './go-client-helpers.ts';
+import {detailOf, PROMISES} from './go-client-helpers.ts';
 import {isAboutHeaders} from './watch-complaints.ts';
 
 const EVERY_KEY = {key: '\0', range_end: '\0'};
@@ -54,7 +54,7 @@ export function withProbes(actions: readonly Action[], finding: Finding): Action
   return [
     ...own,
     ...(hasProxy ? ofProxy.map(asProbe) : []),
-    ...(rule in PROMISES ? [{do: 'promise', rule} as const] : read(() => true)),
+    ...(rule in PROMISES ? [{do: 'promise', rule, detail: detailOf(finding)} as const] : read(() => true)),
     ...(hasProxy ? [] : probes.map(asProbe)),
   ];
 }

@@ -45,6 +45,15 @@ test('a partition that has lasted until the crash ends in each round', () => {
   expect(steps.slice(1, 4)).toEqual(['for round in $(seq 10); do', '  cut_links m1-m2', '  cut_links']);
 });
 
+test('a crash outside of all requests gets writes, and a member that falls behind in each round', () => {
+  const inside = {...CRASH, stack: ''};
+  const {actions} = raceScript([...BEFORE, call('m2', 'KV/Put', {key: 'a'})], {calls: []}, inside);
+  const words = actions
+    .slice(actions.findIndex((one) => one.do === 'load'))
+    .map((one) => [one.signal ?? one.do, one.member].join(' ').trim());
+  expect(words).toEqual(['load m1', 'sleep', 'rounds', 'SIGSTOP m2', 'sleep', 'SIGCONT m2', 'sleep', 'no-crash']);
+});
+
 test('a wrong answer gets a race only if something can judge the responses', () => {
   const wrong = {check: 'serializable-read', operations: [1]};
   const kindsFor = (request, finding = wrong) =>

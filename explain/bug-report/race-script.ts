@@ -27,7 +27,7 @@ const beginsFault = (action: Action): boolean =>
   (action.do === 'signal' && action.signal === 'SIGSTOP') ||
   changesMembers(action);
 
-/** Undefined: the failure is no crash, or no request was under way. `actions`: of the run, up to the failure. */
+/** Undefined: the failure is no crash, or nothing is there to repeat. `actions`: of the run, up to the failure. */
 export function raceScript(
   actions: readonly Action[],
   {calls}: Transcript,
@@ -57,8 +57,24 @@ export function raceScript(
   const loaded = [...Map.groupBy(latest, ({rpc}) => rpc).values()]
     .flatMap((same) => same.slice(0, 1))
     .slice(0, LOADS_MAX);
-  if (loaded.length === 0) return undefined;
-  return scriptOf(withLoads(actions.filter(leavesState), loaded), sign, finding);
+  const steps = withFault(actions.filter(leavesState), finding);
+  if (loaded.length > 0) return scriptOf(withLoads(steps, loaded), sign, finding);
+  // The race is inside the member, which the writes let fall behind in each round.
+  const write = all.findLast(({rpc, revision}) => rpc === 'KV/Put' && revision !== undefined);
+  const other = membersIn(actions).find((member) => member !== finding.member);
+  if (write === undefined || !steps.some(beginsFault)) return undefined;
+  return scriptOf(withLoads(steps, [{...write, member: other ?? write.member}]), sign, finding);
+}
+
+const membersIn = ([first]: readonly Action[]): string[] =>
+  first?.do === 'start' ? first.starts.map(({member}) => member) : [];
+
+/** A member that has fallen behind through a fault that a shell cannot cause is paused instead. */
+function withFault(actions: readonly Action[], {member = '', stack = ''}: Finding): readonly Action[] {
+  const members = membersIn(actions);
+  const isOfRequest = stack.includes('_Handler');
+  if (actions.some(beginsFault) || isOfRequest || members.length < 3 || !members.includes(member)) return actions;
+  return [...actions, {do: 'signal', member, signal: 'SIGSTOP'}];
 }
 
 /** A request without a response may wait for its timeout, which would only slow the rounds down. */
@@ -84,10 +100,14 @@ function withLoads(actions: readonly Action[], loaded: readonly Call[]): Action[
     // A member can be removed only once, so each round needs a new cluster.
     {do: 'rounds', count: round.some(changesMembers) ? 1 : ROUNDS},
     ...round,
-    ...undoing(round, before),
+    ...withPause(undoing(round, before)),
     {do: 'sleep', us: ROUND_US},
   ];
 }
+
+/** The others go on meanwhile, so the member has something to catch up with. */
+const withPause = (undone: readonly Action[]): Action[] =>
+  undone.length === 0 ? [] : [{do: 'sleep', us: ROUND_US}, ...undone];
 
 /** The crash has come before the fault had ended, but the next round needs a whole cluster. */
 function undoing(round: readonly Action[], before: readonly Action[]): Action[] {

@@ -270,6 +270,7 @@ class ShellWriter {
                 : `${line}${orStop}`,
             );
       case 'watch':
+        this.isInexpressible ||= action.count !== undefined;
         return this.watch(action);
       case 'events':
         return isLast ? [] : [`sleep ${EVENTS_US / SECOND_US}`];

@@ -10,7 +10,9 @@ import {PROMISES} from './go-client-helpers.ts';
 export function comparable(actions: readonly Action[], {rule}: Finding): readonly Action[] {
   const [member] = actions.find((action) => action.do === 'start-proxy')?.members ?? [];
   if (member === undefined) return actions;
-  const answered = inIsolation(withLateWatches(actions), (call, at) => pastProxy(call, member, at));
+  // Whenever it was requested, a watch must get some response.
+  const ordered = rule === 'watch-never-created' ? actions : withLateWatches(actions);
+  const answered = inIsolation(ordered, (call, at) => pastProxy(call, member, at));
   const plain = rule === 'watch-id-replaced' ? answered : answered.map(withoutWatchId);
   // The package leasing writes keys of its own, so a revision means another moment there.
   const hasOwnRevisions = clientIn(actions)?.through.flags?.['package'] === 'leasing' && !(rule in PROMISES);
@@ -23,6 +25,23 @@ export function onlyOwnCalls(actions: readonly Action[]): readonly Action[] {
   const isKept = (action: Action): boolean =>
     !unmissed.has(action) || (action.do !== 'sleep' && !('rpc' in action && action.member !== PROXY));
   return actions.some((action) => action.do === 'start-proxy') ? actions.filter(isKept) : actions;
+}
+
+/**
+ * To a proxy or client, most faults of members are a time without a connection, in which it falls behind. Here that happens once,
+ * after all requests. Empty: the script has no such program.
+ */
+export function withOutage(actions: readonly Action[]): Action[] {
+  const [member] = actions.find((action) => action.do === 'start-proxy')?.members ?? [];
+  if (member === undefined) return [];
+  const compaction = {do: 'call', member, rpc: 'KV/Compact', request: {}, revision: 0} as const;
+  return [
+    ...actions.filter((action) => action.do !== 'close'),
+    {do: 'isolate', isOn: true},
+    ...pastProxy(compaction, member, actions.length),
+    {do: 'isolate', isOn: false},
+    ...actions.filter((action) => action.do === 'close'),
+  ];
 }
 
 /** An isolated proxy creates a watch only when it is connected again, and so must the model. */

@@ -12,7 +12,7 @@ import {type Fact, pathText} from './facts.ts';
 import {PROMISES} from './go-client-helpers.ts';
 import {isRepeatedWrite} from './lost-response.ts';
 import type {Result} from './play-script.ts';
-import {isAboutWatches, showsRule, watchRuleOf} from './watch-complaints.ts';
+import {isAboutSilence, isAboutWatches, showsRule, watchRuleOf} from './watch-complaints.ts';
 
 /** `right`: all that correct members give. `expected`: what `got` lacks of that. */
 export interface Difference {
@@ -140,6 +140,8 @@ export function tieOf(finding: Finding): Tie | undefined {
   if (isRepeatedWrite(finding)) return (one) => one.action.isProbe === true && hasHigherVersion(one);
   if (isAboutWatches(finding))
     return ({action, expected, got}) =>
-      action.do === 'events' && showsRule(watchRuleOf(finding), linesIn(expected), linesIn(got));
+      action.do === 'events' &&
+      !(isAboutSilence(rule) && 'hasEnded' in got) &&
+      showsRule(watchRuleOf(finding), linesIn(expected), linesIn(got));
   return tieToRequest(finding);
 }

@@ -95,7 +95,9 @@ export const watchRuleOf = ({rule, detail}: Finding): RuleName =>
 export const isAboutWatches = ({check, rule, watch}: Finding): boolean =>
   rule in COMPLAINTS || check.startsWith('watch-') || (check === 'protocol' && watch !== undefined);
 
-export const isAboutMissedEvents = (rule: RuleName): boolean => COMPLAINTS[rule] === lacksEvent;
+/** Something has never arrived. */
+export const isAboutSilence = (rule: RuleName): boolean =>
+  COMPLAINTS[rule] === lacksEvent || COMPLAINTS[rule] === hasSilentWatch;
 
 /** The lines of its watches then have the revision in the header of `created`. */
 export const isAboutHeaders = (rule: RuleName): boolean => rule.startsWith('revision-') && rule in COMPLAINTS;

@@ -123,6 +123,12 @@ test('wrong keys after a write that only one side has executed are not a lost wr
   expect(indexAmong(steps, {check: 'durability', rule: 'write-lost-at-end', key: 'b'})).toBeUndefined();
 });
 
+test('a stream that has ended with an error has no watch that was never created', () => {
+  const indexFor = (got) =>
+    indexAmong([[{do: 'events'}, events(CREATED), got]], {check: 'watch-delivery', rule: 'watch-never-created'});
+  expect([events(), {...events(), hasEnded: true}].map(indexFor)).toEqual([0, undefined]);
+});
+
 test('a script that nothing ties to its finding is not confirmed', async () => {
   expect(tieOf({check: 'election-safety', rule: 'two-leaders'})).toBeUndefined();
   const script = {text: 'exit 1', isUntied: true, builds: {etcd: {version: '3.7.5', sha256: '0', file: ''}}};

@@ -8,7 +8,7 @@ import {type Action, type ActionOf, rpcOf} from '../script/script.ts';
 import type {Fact} from './facts.ts';
 import type {Result} from './play-script.ts';
 import {type Tie, tieOf} from './ties.ts';
-import {isAboutMissedEvents} from './watch-complaints.ts';
+import {isAboutSilence} from './watch-complaints.ts';
 
 /** More would bury what is wrong. */
 const FACTS_MAX = 12;
@@ -55,7 +55,7 @@ export function firstWrongResult({actions, correct, results}: Trial, finding: Fi
   for (const [index, got] of results.entries()) {
     const [action, right] = [actions[index], correct[index]];
     if (action?.do === 'isolate') isIsolated = action.isOn;
-    if (action?.do === 'events' && !isAboutMissedEvents(finding.rule) && isResumed(actions, index)) continue;
+    if (action?.do === 'events' && !isAboutSilence(finding.rule) && isResumed(actions, index)) continue;
     // An isolated proxy owes nothing.
     if (isIsolated && got.kind !== 'exited') {
       isInStep &&= got.kind !== 'unavailable';

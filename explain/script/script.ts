@@ -111,14 +111,14 @@ export type Action = {
     } & Request)
   | ({readonly do: 'http'; readonly binds?: Binding | undefined} & Page)
   | ({readonly do: 'connect'} & RawConnection)
-  /** A message on a stream of watches, which is opened if necessary. */
-  | ({readonly do: 'watch'; readonly stream: number} & Request)
+  /** A message on a stream of watches, which is opened if necessary. `count`: so many of it, with no wait between them. */
+  | ({readonly do: 'watch'; readonly stream: number; readonly count?: number} & Request)
   /** Waits for EVENTS_US, and looks at all that the stream has delivered. `hasHeaders`: also at the revision of each creation. */
   | {readonly do: 'events'; readonly stream: number; readonly hasHeaders?: true}
   | {readonly do: 'close'; readonly stream: number}
   | {readonly do: 'is-running'; readonly member: string}
-  /** The Go client gets some time, and must then have kept this promise. */
-  | {readonly do: 'promise'; readonly rule: RuleName}
+  /** The Go client gets some time, and must then have kept this promise. `detail`: which breach counts. */
+  | {readonly do: 'promise'; readonly rule: RuleName; readonly detail?: string | undefined}
   /** The only member gets these files, and these flags at its start. Both have the paths and ports of the run. */
   | {
       readonly do: 'secure';
@@ -154,6 +154,8 @@ export const PROXY = 'proxy';
 export const CALL_US = 5_000_000;
 export const PATIENCE_US = 15_000_000;
 export const EVENTS_US = 1_000_000;
+/** A stream with more watches has the lines of only one of those that have received the same. */
+export const LISTED_WATCHES_MAX = 50;
 export const LOSS_US = 500_000;
 
 export const variableOf = (value: Plain | undefined): Variable | undefined =>
