@@ -92,7 +92,8 @@ export async function campaignMergeCommand(folders: readonly string[], given: Me
     results.causes.save();
     const otherCode = isSameCode ? [] : [`The shards ran etcdsim ${file.spec.code}, so this merge made no experiment.`];
     const plain = results.report(file, {...reservations, warnings: [...warnings, ...otherCode]});
-    const reproductions = file.spec.past && new NightReproductions({...options, warn});
+    // A merge runs no script, and leaves that decision to the next night.
+    const reproductions = file.spec.past && new NightReproductions({...options, mayExecuteState: true, warn});
     reproductions?.saveAll(plain.causes, false);
     const merged = withReproductions(plain, options);
     await writeReports(out, merged, warn);

@@ -73,6 +73,11 @@ const DEFAULT_TIME = '10m';
 const DEFAULT_STOP_AFTER = '10';
 const SHARDS_MAX = 10_000;
 
+const stateOf = (given: SpecArguments) => ({
+  state: given.state,
+  mayExecute: given.isStateNamed === true || failsOnRegression(given),
+});
+
 /** Throws InputError. */
 export async function wantedCampaign(
   typed: readonly string[],
@@ -104,8 +109,7 @@ export async function wantedCampaign(
   const {before, chosen, driversMs} = await buildsOf(typed, given);
   const builds = viewOverride({realTime: given.realTime, builds: chosen});
   const startedMs = performance.now();
-  const mayExecute = given.isStateNamed === true || failsOnRegression(given);
-  const night = {state: given.state, mayExecute, id: namedId, overrides: builds, builder: given.builder};
+  const night = {...stateOf(given), id: namedId, overrides: builds, builder: given.builder};
   // A program or a deliberate defect fails in the same way on every build.
   const isNight = before === undefined && given.command === undefined && given.plant === undefined;
   const earlier = isNight ? await earlierBuildsOf(night) : undefined;
@@ -161,6 +165,7 @@ export async function wantedCampaign(
       binaries: Object.fromEntries(binaries.map(({release, path}) => [release, path])),
       baseline: baseline?.build,
       earlier: earlier?.builds,
+      mayExecuteState: night.mayExecute,
     },
     notes: [...(earlier?.notes ?? []), ...(baseline?.notes ?? []), ...notes, oneSeedNote(given.seeds)].filter(
       (note) => note !== undefined,

@@ -102,8 +102,8 @@ export class Coordinator {
   constructor(options: CoordinatorOptions) {
     const {file, results, threadCount, stopper, warn, log} = options;
     this.options = options;
-    this.reproductions =
-      options.file.spec.past && new NightReproductions({...options.results.options, warn: options.warn});
+    const {mayExecuteState} = options.local;
+    this.reproductions = file.spec.past && new NightReproductions({...results.options, mayExecuteState, warn});
     this.file = file;
     this.threads = new CauseThreads(results.causes, {
       threadCount,

@@ -33,8 +33,6 @@ export interface Trial {
   readonly script: string;
   /** It keeps the processors busy, so its runs follow each other. */
   readonly isHeavy?: boolean;
-  /** Its first run is alone, and the others use what that has compiled. */
-  readonly compiles?: boolean;
   readonly failing: Server;
   /** A build without the bug. */
   readonly baseline?: Server | undefined;
@@ -74,7 +72,8 @@ async function tries(trial: Trial, server: Server, times: number, end: AbortSign
     while (count < (shownCount > 0 ? times : Math.min(times, TIMES_IN_VAIN)) && !end.aborted) await run();
   };
   try {
-    if (trial.compiles === true && !end.aborted) await run();
+    // Alone, it is likelier to end in a short time, and the others use what it has compiled.
+    if (!end.aborted) await run();
     await Promise.all(Array.from({length: trial.isHeavy === true ? 1 : RUNS_AT_ONCE}, repeat));
   } finally {
     rmSync(built, {recursive: true, force: true, maxRetries: 5});

@@ -55,8 +55,7 @@ export async function confirmationOf(
   const good = baseline && serverOf(baseline);
   const checkout = script.source === 'own' ? good?.checkout : failing.checkout;
   const {text, isHeavy} = script;
-  const compiles = script.source !== undefined;
-  return confirm({script: text, isHeavy, compiles, failing, baseline: good && {...good, checkout}, others}, limit);
+  return confirm({script: text, isHeavy, failing, baseline: good && {...good, checkout}, others}, limit);
 }
 
 /** By name. `known`: a sentence for each known bug that it may be. */

@@ -3,6 +3,7 @@
 import {expect, test} from 'vitest';
 import {dueCauses} from './due-causes.ts';
 import {secondsForReproductions} from './reproduce-causes.ts';
+import {awaitsRun} from './reproduction.ts';
 
 const cause = (name, more = {}) => ({name, status: 'new', severity: 'availability', record: 'run.json', ...more});
 const namesOf = (causes) => dueCauses(causes, ({progress}) => progress).map(({name}) => name);
@@ -39,6 +40,11 @@ test('each cause gets its turn before any gets another, and a script that has no
     cause('compared regression', {regression: {}, progress: compared}),
   ];
   expect(namesOf(causes)).toEqual(['regression since', 'not run', 'never taken', 'not confirmed', 'too slow twice']);
+});
+
+test('a script of which no run has ended in two turns gets a new search', () => {
+  const slow = (turnCount) => ({turnCount, script: {}, confirmation: {failing: tries(0, 0)}});
+  expect([1, 2, 3].map((turnCount) => awaitsRun(slow(turnCount), false))).toEqual([true, false, true]);
 });
 
 test('a short campaign, and one without a time limit, has no such step', () => {

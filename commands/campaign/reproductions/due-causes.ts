@@ -3,7 +3,7 @@
 import {rankOfSeverity} from '../../../history/findings/severities.ts';
 import type {ReportedCause} from '../../../reports/campaign/campaign-report.ts';
 import {isConfirmed} from '../../../reports/confirmation.ts';
-import {awaitsRun, type Progress} from './reproduction.ts';
+import {awaitsRun, lacksRun, type Progress} from './reproduction.ts';
 
 /** A proxy is best-effort, so all its failures are minor. These are about its process, and no client would see them. */
 const CHECKS_WITHOUT_ANSWER: readonly string[] = ['leaks', 'limits', 'data-race'];
@@ -23,7 +23,9 @@ const isWaiting = ({regression}: ReportedCause, progress: Progress | undefined):
 
 /** An earlier night has done it. */
 const isDone = (cause: ReportedCause, progress: Progress | undefined): boolean =>
-  progress?.confirmation !== undefined && isConfirmed(progress.confirmation) && !isWaiting(cause, progress);
+  progress?.confirmation !== undefined &&
+  isConfirmed(progress.confirmation) &&
+  !lacksRun(progress.confirmation, cause.regression !== undefined);
 
 /**
  * No cause gets another turn while one has had fewer. Among equals: regressions, then new causes, then the others. Among each,

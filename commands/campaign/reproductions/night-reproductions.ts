@@ -7,9 +7,10 @@ import {explained} from '../../../base/host/file-failure.ts';
 import {InputError} from '../../../base/input-error.ts';
 import type {ReportedCause} from '../../../reports/campaign/campaign-report.ts';
 import {nameText} from '../../../reports/campaign/named.ts';
+import {printedNameOf} from '../../../runs/causes/names.ts';
 import type {Manifest} from '../../../runs/output/manifest.ts';
 import {isRecorded} from '../../../runs/state/record-night.ts';
-import {inTurnAt} from '../../../runs/state/state.ts';
+import {inTurnAt, readState} from '../../../runs/state/state.ts';
 import {folderOfCause, readReproduction, recordNameOf, writeReproduction} from './cause-folder.ts';
 import {dueCauses} from './due-causes.ts';
 import {noReproduction, type Reproduction, withRecordName} from './reproduction.ts';
@@ -20,6 +21,8 @@ const KEPT_FOLDER = 'reproductions';
 interface Places {
   readonly out: string;
   readonly stateFolder?: string | undefined;
+  /** Without it, a script of the state is never run, and its cause gets a new search. */
+  readonly mayExecuteState?: boolean | undefined;
   readonly warn: (line: string) => void;
 }
 
@@ -34,13 +37,19 @@ export class NightReproductions {
 
   of(cause: ReportedCause): Reproduction | undefined {
     return this.byName.getOrInsertComputed(cause.name, () => {
-      const {out, stateFolder} = this.places;
-      const kept = stateFolder === undefined ? [] : [join(stateFolder, KEPT_FOLDER, nameText(cause))];
-      const all = [join(out, folderOfCause(cause)), ...kept].flatMap(
-        (folder) => this.orWarn(() => readReproduction(folder)) ?? [],
-      );
-      return all.toSorted((a, b) => b.progress.turnCount - a.progress.turnCount)[0];
+      const own = this.orWarn(() => readReproduction(join(this.places.out, folderOfCause(cause))));
+      const all = [own, this.keptFor(cause)].filter((one) => one !== undefined);
+      const [latest] = all.toSorted((a, b) => b.progress.turnCount - a.progress.turnCount);
+      // The one in the output folder can be from the state too, with an explanation.
+      const isTrusted = latest === undefined || this.places.mayExecuteState === true;
+      return isTrusted ? latest : {...latest, progress: {...latest.progress, script: undefined}};
     });
+  }
+
+  private keptFor(cause: ReportedCause): Reproduction | undefined {
+    const {stateFolder} = this.places;
+    if (stateFolder === undefined) return undefined;
+    return this.orWarn(() => readReproduction(join(stateFolder, KEPT_FOLDER, nameText(cause))));
   }
 
   due(causes: readonly ReportedCause[]): ReportedCause[] {
@@ -64,7 +73,7 @@ export class NightReproductions {
     }
   }
 
-  /** The state loses those of all other causes. */
+  /** After the night is recorded. The state loses those of the causes that are resolved, or that it no longer has. */
   async keep(causes: readonly ReportedCause[], file: Manifest): Promise<void> {
     const {stateFolder} = this.places;
     if (stateFolder !== undefined && isRecorded(file))
@@ -74,10 +83,14 @@ export class NightReproductions {
   private keepIn(stateFolder: string, causes: readonly ReportedCause[]): void {
     const folder = join(stateFolder, KEPT_FOLDER);
     const open = new Map(causes.filter(isOpen).map((cause) => [nameText(cause), this.of(cause)]));
+    const resolved = causes.filter((cause) => !isOpen(cause)).map(nameText);
     this.orWarn(() => {
+      // A night lists only the causes that it has seen or replayed.
+      const known = readState(stateFolder).causes.map(({name}) => printedNameOf(name));
+      const isKept = (name: string): boolean => open.has(name) || (known.includes(name) && !resolved.includes(name));
       explained(folder, 'write', () => {
         for (const name of existsSync(folder) ? readdirSync(folder) : [])
-          if (!open.has(name)) rmSync(join(folder, name), {recursive: true});
+          if (!isKept(name)) rmSync(join(folder, name), {recursive: true});
       });
       for (const [name, one] of open) if (one !== undefined) writeReproduction(join(folder, name), one);
     });

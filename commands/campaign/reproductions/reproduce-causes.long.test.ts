@@ -1,7 +1,7 @@
 // The last step of a night writes into the folders of the right causes, and gives nothing of a withheld one away.
 
 import {hash} from 'node:crypto';
-import {mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {generateIdentity} from 'age-encryption';
@@ -10,6 +10,7 @@ import {replaySentence} from '../../../explain/bug-report/markdown.ts';
 import {encodeRunRecord} from '../../../history/record-text.ts';
 import {confirmationText} from '../../../reports/confirmation.ts';
 import {Secret} from '../../../runs/secrecy/secret.ts';
+import {changeState} from '../../../runs/state/state.ts';
 import {parsePlan} from '../../../scenarios/plan/plan.ts';
 import {runPlan} from '../../../scenarios/plan/run-plan.ts';
 import {withReproductions, writeReproduction} from './cause-folder.ts';
@@ -37,12 +38,12 @@ function newFolder() {
 }
 
 /** The end of one night. */
-async function reproduce(causes, files, {stateFolder, ...more} = {}) {
+async function reproduce(causes, files, {stateFolder, mayExecuteState = true, ...more} = {}) {
   const out = newFolder();
   for (const [name, content] of Object.entries(files)) writeFileSync(join(out, name), content);
   const warnings = [];
   const warn = (line) => warnings.push(line);
-  const reproductions = new NightReproductions({out, stateFolder, warn});
+  const reproductions = new NightReproductions({out, stateFolder, mayExecuteState, warn});
   const limits = {seconds: 600, signal: new AbortController().signal, threadCount: 1};
   await reproduceCauses(() => causes, {...limits, out, reproductions, builds: [], earlierBuilds: [], warn, ...more});
   reproductions.saveAll(causes, true);
@@ -76,7 +77,11 @@ test('a later night runs a kept script on its own build, and the state forgets i
   vi.stubEnv('ETCDSIM_BINARIES', file);
   onTestFinished(() => vi.unstubAllEnvs());
   const builds = [{file, sha256: hash('sha256', 'a build'), version: '3.8.0'}];
-  // A search would warn that the record is missing.
+  // A search warns that the record is missing.
+  const copy = newFolder();
+  cpSync(stateFolder, copy, {recursive: true});
+  const unnamed = await reproduce([cause('old')], {}, {stateFolder: copy, mayExecuteState: false, builds});
+  expect([unnamed.warnings.length, unnamed.entries[0].reproduction.text]).toEqual([1, confirmationText(confirmation)]);
   const {out, warnings, entries} = await reproduce([cause('old')], {}, {stateFolder, builds});
   const text = 'Confirmed on a real server, 10 of 10 times';
   expect([warnings, entries[0].reproduction.text]).toEqual([[], text]);
@@ -85,6 +90,11 @@ test('a later night runs a kept script on its own build, and the state forgets i
   );
   const third = await reproduce([cause('old')], {}, {stateFolder});
   expect([third.warnings, third.entries[0].reproduction.text]).toEqual([[], text]);
+  const facts = {formerNames: [], check: 'panic', severity: 'data', trials: [], findingNames: [], symptoms: []};
+  const old = {name: 'old', ...facts, releases: [], certainty: 'unknown', isExplained: false};
+  changeState(stateFolder, (state) => ({...state, causes: [old]}));
+  await reproduce([], {}, {stateFolder});
+  expect(readdirSync(join(stateFolder, 'reproductions'))).toEqual(['old']);
   await reproduce([cause('old', {status: 'resolved'})], {}, {stateFolder});
   expect(readdirSync(join(stateFolder, 'reproductions'))).toEqual([]);
 });

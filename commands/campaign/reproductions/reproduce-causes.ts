@@ -21,6 +21,7 @@ import {
   awaitsRun,
   encryptedOf,
   hasScript,
+  lacksRun,
   noReproduction,
   type Reproduction,
   reproductionOf,
@@ -121,7 +122,7 @@ class Step {
       const isWhole = limit.seconds >= leastSecondsOf(script);
       const next = withConfirmation(old, confirmation, turn);
       // The last moments of a night are no turn.
-      if (isWhole || !awaitsRun(next.progress, baseline !== undefined)) this.options.reproductions.save(cause, next);
+      if (isWhole || !lacksRun(confirmation, baseline !== undefined)) this.options.reproductions.save(cause, next);
     });
   }
 

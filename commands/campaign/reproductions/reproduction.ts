@@ -94,11 +94,17 @@ const isUnfinished = ({shownCount, passedCount, problem}: Tries): boolean =>
   shownCount + passedCount === 0 && problem === undefined;
 
 /** Its script has not had a whole run. That of a regression also needs one on the build without the bug. */
-export function awaitsRun({script, confirmation}: Progress, isRegression: boolean): boolean {
-  if (script === undefined || confirmation === undefined) return false;
+export function lacksRun(confirmation: Confirmation, isRegression: boolean): boolean {
   if ('untried' in confirmation || isUnfinished(confirmation.failing)) return true;
   const {failing, baseline} = confirmation;
   return failing.shownCount > 0 && (baseline === undefined ? isRegression : isUnfinished(baseline));
+}
+
+/** A night can go on with it, without a new search. After two turns without a whole run, a search may find shorter steps. */
+export function awaitsRun({script, confirmation, turnCount}: Progress, isRegression: boolean): boolean {
+  if (script === undefined || confirmation === undefined) return false;
+  const isTooSlow = turnCount % 2 === 0 && 'failing' in confirmation && isUnfinished(confirmation.failing);
+  return !isTooSlow && lacksRun(confirmation, isRegression);
 }
 
 /** For tonight's builds. Undefined: they lack a version that it starts. */
