@@ -122,7 +122,7 @@ const RETRY = `retry() { # A try that waits by itself counts as several.
 
 const POST = `post() { # member, path, body. For requests that etcdctl cannot send. Keys and values are in base64.
   # In the background, curl takes the place of the subshell, so that it can be killed.
-  \${exec:-} curl -sSN --fail-with-body "$(client "$1")/v3/$2" --data-binary @- -w '\\n' "\${@:4}" <<<"$3"
+  \${exec:-} curl -sSN --fail-with-body "$(client "$1")/\${gateway:-v3}/$2" --data-binary @- -w '\\n' "\${@:4}" <<<"$3"
 }`;
 
 /** Each is written if the script calls it. A function uses only those after it. */

@@ -88,9 +88,9 @@ export function shellScript(script: FailingScript, engine: VirtualEngine): Shell
     ...functions,
     ...actions.flatMap((action) => (action.do === 'unpack' ? [unpackFunction(action)] : [])),
   ];
-  // Newer releases warn about the variable.
+  // Newer releases warn about the variable. They still serve the gateway under the only path that 3.3 has.
   const needsApi = [...programsOf(actions).keys()].some((release) => release.startsWith('3.3.'));
-  const attempts = `export no_proxy='*'${needsApi ? ' ETCDCTL_API=3' : ''}\n${attemptsOf(script)}`;
+  const attempts = `export no_proxy='*'${needsApi ? ' ETCDCTL_API=3\ngateway=v3beta' : ''}\n${attemptsOf(script)}`;
   return {steps, definitions, programs, compilation: [], attempts};
 }
 
