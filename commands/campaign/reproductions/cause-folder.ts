@@ -13,7 +13,7 @@ import {CAUSES_FOLDER} from '../../../explain/save-explanation.ts';
 import type {CampaignReport, ReportedCause} from '../../../reports/campaign/campaign-report.ts';
 import {nameText} from '../../../reports/campaign/named.ts';
 import {confirmationText, isConfirmed} from '../../../reports/confirmation.ts';
-import {shellWord} from '../../../reports/reproduce.ts';
+import {reportLine, shellWord} from '../../../reports/reproduce.ts';
 import {hasScript, type Progress, progressSchema, type Reproduction} from './reproduction.ts';
 
 const FILE = 'reproduction.json';
@@ -89,7 +89,7 @@ function entryOf(cause: ReportedCause, {out, program}: Place): ReportedCause['re
   const {confirmation, obstacle} = progressIn(folder) ?? {};
   if (obstacle !== undefined) {
     const failure = cause.small === undefined ? cause.record && join(out, cause.record) : folder;
-    const command = failure && {command: `${program} bug-report ${shellWord(failure)}`};
+    const command = failure && {command: reportLine({program, record: failure})};
     return {text: obstacle.replace(/\.(?: .*)?$/s, ''), isConfirmed: false, ...command};
   }
   if (confirmation === undefined) return undefined;
