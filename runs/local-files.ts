@@ -37,7 +37,7 @@ export interface LocalFiles {
   readonly baseline?: Build | undefined;
   /** Those of `past.earlier` that can be executed. Only the machine with the state has them. */
   readonly earlier?: readonly EarlierBuild[] | undefined;
-  /** The user has allowed that. A state can have come with a checkout. */
+  /** The user allows the scripts in the state to run. That needs consent, because a state can come with a checkout. */
   readonly mayExecuteState?: boolean | undefined;
   /** See ExperimentsTask. */
   readonly sharedFolder?: string | undefined;

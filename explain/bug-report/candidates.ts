@@ -9,9 +9,9 @@ import {isRepeatedWrite, withLostResponse} from './lost-response.ts';
 import {onlyRelated, withoutAuth} from './related-actions.ts';
 import {comparable, onlyOwnCalls, withOutage} from './through-proxy.ts';
 
-/** Each trial executes all of them several times. */
+/** The longest script that is tried, because each trial executes all its actions several times. */
 export const ACTIONS_MAX = 2_000;
-/** A script that is no longer is cheap enough as it is. */
+/** Up to this many actions, a script is cheap enough to try without leaving out its unrelated requests. */
 const SHORT_ACTIONS_MAX = 40;
 
 const withoutRestarts = (actions: readonly Action[]): Action[] =>

@@ -72,7 +72,7 @@ async function tries(trial: Trial, server: Server, times: number, end: AbortSign
     while (count < (shownCount > 0 ? times : Math.min(times, TIMES_IN_VAIN)) && !end.aborted) await run();
   };
   try {
-    // Alone, it is likelier to end in a short time, and the others use what it has compiled.
+    // The first run is alone, so that it ends even if time is short, and the others can use what it has compiled.
     if (!end.aborted) await run();
     await Promise.all(Array.from({length: trial.isHeavy === true ? 1 : RUNS_AT_ONCE}, repeat));
   } finally {

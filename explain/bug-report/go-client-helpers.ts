@@ -113,7 +113,7 @@ const wrongIf = (condition: string): string[] => [`if ${condition} {`, '\twrong[
 /** What tells one breach of a promise from another. */
 export const detailOf = ({detail, error = ''}: Finding): string | undefined => detail ?? constantPartOf(error);
 
-/** In a judge, it stands for that. */
+/** A placeholder in the Go code of PROMISES, which the test replaces with detailOf() of its finding. */
 export const DETAIL = '<detail>';
 
 /** For the promises of the client that no response shows: the body of a judge for `broken`, as in checkers/client/. */

@@ -46,7 +46,7 @@ import {detailOf} from './go-client-helpers.ts';
 import {Links} from './play-links.ts';
 
 export type Result =
-  /** `hasEnded`: a stream of watches has, so it owes nothing more. */
+  /** `hasEnded`: the stream of watches is closed, so no further event is due. */
   | {readonly kind: 'ok'; readonly facts: readonly Fact[]; readonly hasEnded?: boolean}
   /** `rejected`: etcd has decided so. `unavailable`: it may have succeeded at another moment. `exited`: the member has. `broken`: a promise is. */
   | {

@@ -34,7 +34,7 @@ const hasFact = (result: Result | undefined, fact: Fact): boolean =>
 
 const isWithin = (fact: Fact, outer: Fact): boolean => outer.path.every((part, at) => fact.path[at] === part);
 
-/** A script that has ended there confirms nothing. */
+/** For a finding without a tie. A script that ends at such a difference is never called confirmed. */
 const ANY_DIFFERENCE: Tie = ({got}) => got.kind !== 'broken';
 
 const isWrite = (action: Action): boolean => !onlyReads(rpcOf(action) ?? 'KV/Range');

@@ -37,7 +37,7 @@ export function dueCauses(
 ): ReportedCause[] {
   const turnOf = (cause: ReportedCause): number => {
     const turnCount = progressOf(cause)?.turnCount ?? 0;
-    // That finishes its first turn, and runs while the first searches have no script yet.
+    // A script that still lacks its first run goes first, while the searches for other causes have none to run.
     return turnCount === 1 && isWaiting(cause, progressOf(cause)) ? -1 : turnCount;
   };
   const rankOf = (cause: ReportedCause): number[] => [

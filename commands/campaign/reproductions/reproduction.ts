@@ -11,7 +11,7 @@ import {type Confirmation, confirmationSchema, confirmationText, type Tries} fro
 import type {Secret} from '../../../runs/secrecy/secret.ts';
 
 export const progressSchema = z.object({
-  /** In so many nights, it has had its share of the time. */
+  /** The number of nights in which the cause has had its share of the time. */
   turnCount: z.int().min(0).default(1),
   /** Why there is no script. */
   obstacle: z.string().optional(),
