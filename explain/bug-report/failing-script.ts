@@ -24,7 +24,7 @@ import {candidatesOf, flagsIn, withFlags} from './candidates.ts';
 import {crashSignOf} from './crash-sign.ts';
 import {playScript, type Result, type Stage} from './play-script.ts';
 import {withProbes} from './probes.ts';
-import {tieOf} from './ties.ts';
+import {isTied} from './ties.ts';
 import {withoutActions} from './without-actions.ts';
 import {commonResult, firstWrongResult, type WrongResult} from './wrong-result.ts';
 
@@ -104,7 +104,7 @@ export function failingScript(record: RunRecord, transcript: Transcript, finding
         if (script === undefined) continue;
         const sign = engine.program === 'binary' ? crashSignOf(finding) : undefined;
         // A deliberate defect is all in which the two stages differ.
-        return {...script, needsFixes, sign, isUntied: record.plant === undefined && tieOf(finding) === undefined};
+        return {...script, needsFixes, sign, isUntied: record.plant === undefined && !isTied(finding, script.got)};
       }
   return undefined;
 }

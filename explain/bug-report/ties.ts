@@ -7,7 +7,7 @@ import {serviceOf} from '../../base/rpcs.ts';
 import {type CheckName, checkNamed} from '../../history/findings/checks.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {type Action, rpcOf} from '../script/script.ts';
-import {constantPartOf} from './crash-sign.ts';
+import {constantPartOf, crashSignOf} from './crash-sign.ts';
 import {type Fact, pathText} from './facts.ts';
 import {PROMISES} from './go-client-helpers.ts';
 import {isRepeatedWrite} from './lost-response.ts';
@@ -145,3 +145,7 @@ export function tieOf(finding: Finding): Tie | undefined {
       showsRule(watchRuleOf(finding), linesIn(expected), linesIn(got));
   return tieToRequest(finding);
 }
+
+/** Is a script that ends with this result about the finding? On a real server, only its log tells one exit from another. */
+export const isTied = (finding: Finding, got: Result): boolean =>
+  tieOf(finding) !== undefined && (got.kind !== 'exited' || crashSignOf(finding) !== undefined);

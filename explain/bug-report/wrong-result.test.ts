@@ -2,7 +2,7 @@
 
 import {expect, test} from 'vitest';
 import {tried} from './report-files.ts';
-import {tieOf} from './ties.ts';
+import {isTied, tieOf} from './ties.ts';
 import {firstWrongResult} from './wrong-result.ts';
 
 const ok = (path, kind, value) => ({kind: 'ok', facts: [{path, kind, value}]});
@@ -134,4 +134,9 @@ test('a script that nothing ties to its finding is not confirmed', async () => {
   const script = {text: 'exit 1', isUntied: true, builds: {etcd: {version: '3.7.5', sha256: '0', file: ''}}};
   const {confirmation} = await tried({script}, undefined, {seconds: 1});
   expect(confirmation).toEqual({untried: 'nothing shows that the script ends at the same failure'});
+});
+
+test('an exit is that of the finding only if its log has words or a function to look for', () => {
+  const isTiedWith = (error) => isTied({check: 'panic', rule: 'member-exited', error}, {kind: 'exited', error});
+  expect(['failed to recover v3 backend', 'status 2'].map(isTiedWith)).toEqual([true, false]);
 });
