@@ -34,6 +34,7 @@ import {leftDataScript} from './left-data.ts';
 import {type ReportParts, titleOf} from './markdown.ts';
 import {memberFlags, programsOf, tlsLines} from './member-flags.ts';
 import {obstacleIn, otherFaultsIn, whyNoScriptFails} from './obstacles.ts';
+import {outlineOf} from './outline.ts';
 import {raceScript} from './race-script.ts';
 import {scriptFile} from './script-file.ts';
 import {shellScript} from './shell-script.ts';
@@ -53,8 +54,8 @@ export interface BugReport {
   readonly script?: {
     readonly text: string;
     readonly isHeavy: boolean;
-    /** See FailingScript. */
-    readonly isUntied?: boolean | undefined;
+    /** Its steps in one sentence. */
+    readonly outline?: string | undefined;
     /** It compiles in a checkout of etcd. `own`: what it tests is that source, and not only the program. */
     readonly source?: 'any' | 'own';
     readonly builds: Readonly<Record<string, Build>>;
@@ -119,7 +120,7 @@ export function bugReportOf(record: RunRecord, finding: Finding, recordName: str
       script: {
         text: scriptFile(shell, comment),
         isHeavy,
-        isUntied: script.isUntied,
+        outline: outlineOf(script, starts[0] === undefined ? [] : memberFlags(starts[0].spec, engine).args),
         ...(shell.compilation.length > 0 && {source}),
         builds,
       },

@@ -24,7 +24,7 @@ import {candidatesOf, flagsIn, withFlags} from './candidates.ts';
 import {crashSignOf} from './crash-sign.ts';
 import {playScript, type Result, type Stage} from './play-script.ts';
 import {withProbes} from './probes.ts';
-import {isTied} from './ties.ts';
+import {isTied, tieOf} from './ties.ts';
 import {withoutActions} from './without-actions.ts';
 import {commonResult, firstWrongResult, type WrongResult} from './wrong-result.ts';
 
@@ -44,7 +44,7 @@ export interface FailingScript extends Omit<WrongResult, 'index'> {
   readonly rate: {readonly failedCount: number; readonly runCount: number} | undefined;
   /** If the failure is a crash of a binary: a part of what it prints then. */
   readonly sign?: string | undefined;
-  /** Its last result is wrong, but nothing shows that this is the failure of the finding. */
+  /** Only on the model: its last result is wrong, but nothing shows that this is the failure of the finding. */
   readonly isUntied?: boolean;
 }
 
@@ -90,6 +90,7 @@ export function actionsOf(record: RunRecord, transcript: Transcript, finding: Fi
 export function failingScript(record: RunRecord, transcript: Transcript, finding: Finding): FailingScript | undefined {
   const engine = virtualEngineOf(record);
   const failing = {engine, ...(record.plant !== undefined && {defects: findPlant(record.plant).defects})};
+  if (engine.program === 'binary' && record.plant === undefined && tieOf(finding) === undefined) return undefined;
   const trials = new Trials(failing, finding, explanationEvents(engine));
   // With all fixes, the model differs from a binary in more than its defect. So it is only the second choice.
   const fixes = fixableBugsIn(record.releases);
@@ -104,7 +105,9 @@ export function failingScript(record: RunRecord, transcript: Transcript, finding
         if (script === undefined) continue;
         const sign = engine.program === 'binary' ? crashSignOf(finding) : undefined;
         // A deliberate defect is all in which the two stages differ.
-        return {...script, needsFixes, sign, isUntied: record.plant === undefined && !isTied(finding, script.got)};
+        const isUntied = record.plant === undefined && !isTied(finding, script.got);
+        // A binary can rightly differ from the model, as in how stale a serializable read is.
+        if (!isUntied || engine.program === 'model') return {...script, needsFixes, sign, isUntied};
       }
   return undefined;
 }

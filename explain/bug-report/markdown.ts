@@ -122,6 +122,7 @@ export function titleOf(finding: Finding): string {
   const said = (finding.error ?? finding.brief ?? finding.message).replaceAll(/[\p{Cc}\s]+/gu, ' ');
   const {title} = guaranteeOf(finding);
   if (said.toLowerCase().startsWith(title.toLowerCase().slice(0, SAME_BEGINNING_LENGTH))) return title;
+  if (finding.error === undefined && said.length > TITLE_LENGTH_MAX) return title;
   return `${title}: ${said.length > TITLE_LENGTH_MAX ? `${said.slice(0, TITLE_LENGTH_MAX)}…` : said}`;
 }
 

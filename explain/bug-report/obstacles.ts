@@ -13,6 +13,7 @@ import {faultWords} from '../story/words.ts';
 import {ACTIONS_MAX} from './candidates.ts';
 import {crashSignOf} from './crash-sign.ts';
 import {PROMISES} from './go-client-helpers.ts';
+import {tieOf} from './ties.ts';
 
 const TOO_LONG = 'the run has too many requests';
 
@@ -52,6 +53,8 @@ export function otherFaultsIn({timeline}: RunRecord, {atUs: foundUs = Number.POS
 export function whyNoScriptFails(record: RunRecord, {calls}: Transcript, finding: Finding): string {
   if (finding.check === 'tls') return 'it needs a certificate that changes during the run';
   if (calls.filter(({host}) => host !== 'status').length > ACTIONS_MAX) return TOO_LONG;
+  if (virtualEngineOf(record).program === 'binary' && tieOf(finding) === undefined)
+    return 'they judge a single response, and none would tell this failure from another';
   const kinds = otherFaultsIn(record, finding);
   return kinds.length === 0
     ? 'its steps do not fail if they follow each other: the failure needs exact timing, or shows only inside a member or in its files'

@@ -44,7 +44,6 @@ export async function confirmationOf(
   if (script === undefined) return {untried: 'there is no script'};
   const {etcd, ...older} = script.builds;
   if (etcd === undefined) return {untried: 'the run has used the model and no binary'};
-  if (script.isUntied === true) return {untried: 'nothing shows that the script ends at the same failure'};
   const builds = [etcd, ...Object.values(older), ...(baseline === undefined ? [] : [baseline])];
   const [failing, missing] = [serverOf(etcd), builds.find((build) => serverOf(build) === undefined)];
   if (failing === undefined || missing !== undefined)

@@ -1,8 +1,11 @@
 // A build can differ from the model in several ways. A script ends at the difference that is its own finding.
 
 import {expect, test} from 'vitest';
-import {tried} from './report-files.ts';
-import {isTied, tieOf} from './ties.ts';
+import {buildOverride} from '../../history/overrides.ts';
+import {failingScript} from './failing-script.ts';
+import {titleOf} from './markdown.ts';
+import {whyNoScriptFails} from './obstacles.ts';
+import {isTied} from './ties.ts';
 import {firstWrongResult} from './wrong-result.ts';
 
 const ok = (path, kind, value) => ({kind: 'ok', facts: [{path, kind, value}]});
@@ -129,14 +132,25 @@ test('a stream that has ended with an error has no watch that was never created'
   expect([events(), {...events(), hasEnded: true}].map(indexFor)).toEqual([0, undefined]);
 });
 
-test('a script that nothing ties to its finding is not confirmed', async () => {
-  expect(tieOf({check: 'election-safety', rule: 'two-leaders'})).toBeUndefined();
-  const script = {text: 'exit 1', isUntied: true, builds: {etcd: {version: '3.7.5', sha256: '0', file: ''}}};
-  const {confirmation} = await tried({script}, undefined, {seconds: 1});
-  expect(confirmation).toEqual({untried: 'nothing shows that the script ends at the same failure'});
+test('a failure of a binary that no single response shows gets no script, and says so', () => {
+  const finding = {check: 'state-agreement', rule: 'hash-answers-differ'};
+  const record = {
+    overrides: [buildOverride('3.7.5', {version: '3.7.5', sha256: '0'.repeat(64), file: 'etcd'})],
+    timeline: [],
+  };
+  expect(failingScript(record, {calls: []}, finding)).toBeUndefined();
+  expect(whyNoScriptFails(record, {calls: []}, finding)).toContain('none would tell this failure from another');
 });
 
 test('an exit is that of the finding only if its log has words or a function to look for', () => {
   const isTiedWith = (error) => isTied({check: 'panic', rule: 'member-exited', error}, {kind: 'exited', error});
   expect(['failed to recover v3 backend', 'status 2'].map(isTiedWith)).toEqual([true, false]);
+});
+
+test("a title quotes etcd's error, but no beginning of a long message of ours", () => {
+  const finding = {check: 'linearizability', rule: 'stale-read', message: 'x'.repeat(200)};
+  expect([titleOf(finding), titleOf({...finding, error: 'y'.repeat(200)})].map((one) => /xx|yy/.test(one))).toEqual([
+    false,
+    true,
+  ]);
 });

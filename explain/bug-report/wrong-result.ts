@@ -34,7 +34,7 @@ const hasFact = (result: Result | undefined, fact: Fact): boolean =>
 
 const isWithin = (fact: Fact, outer: Fact): boolean => outer.path.every((part, at) => fact.path[at] === part);
 
-/** For a finding without a tie. A script that ends at such a difference is never called confirmed. */
+/** For a finding without a tie, where the stages differ only by a defect or by fixes. */
 const ANY_DIFFERENCE: Tie = ({got}) => got.kind !== 'broken';
 
 const isWrite = (action: Action): boolean => !onlyReads(rpcOf(action) ?? 'KV/Range');

@@ -14,6 +14,8 @@ import {statusWord} from './words.ts';
 /** However many causes there are, so many have their whole entry. */
 const WHOLE_MIN = 3;
 const NOTES_LENGTH_MAX = 300;
+/** Two lines. */
+const CONDITIONS_LENGTH_MAX = 200;
 
 interface Entry {
   readonly title: string;
@@ -61,18 +63,14 @@ function entriesOf(causes: readonly ReportedCause[], report: CampaignReport, fol
     // They are always shown, and an experiment can quote a huge request.
     const notes = cause.regression === undefined ? whole : clipped(whole, NOTES_LENGTH_MAX);
     const hasPlace = (cause.stack ?? cause.handler) !== undefined;
-    const lead = [
-      hasPlace ? `In ${whereText(cause)}` : '',
-      requestText(cause),
-      cause.variations,
-      cause.conditions,
-    ].filter(Boolean);
+    const lead = [hasPlace ? `In ${whereText(cause)}` : '', requestText(cause), cause.variations].filter(Boolean);
     return {
       title: `${head}${clipped(cause.title, titleWidth).padEnd(titleWidth)}${rateText(cause, report).padStart(rateWidth)}`,
       facts: [
         ...(cause.regression ? wrapped(regressionText(cause), indent) : []),
         ...wrapped(factsText(cause, report), indent),
         ...lead.map((line) => clipped(indent + line, WIDTH)),
+        ...(cause.conditions ? wrapped(clipped(cause.conditions, CONDITIONS_LENGTH_MAX), indent) : []),
       ],
       command: [...commandLines(cause, indent), ...reproductionLines(cause, indent)],
       notes: [...(notes === '' ? [] : wrapped(notes, indent)), ...baselinePageLines(cause.bothBuilds, folder, indent)],

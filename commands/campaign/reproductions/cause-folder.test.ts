@@ -4,12 +4,13 @@ import {mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
-import {keepReproductions} from './cause-folder.ts';
+import {keepReproductions, withReproductions} from './cause-folder.ts';
 
 const FORMAT = {format: 'etcdsim-reproduction', formatVersion: 1};
 const stored = (shownCount) =>
   JSON.stringify({
     ...FORMAT,
+    outline: 'Steps: 1 member; Put',
     confirmation: {failing: {build: 'main', shownCount, passedCount: 1}},
   });
 
@@ -41,4 +42,16 @@ test('the confirmed script wins, and no file of another one stays', () => {
     'withheld.abc/reproduction.json',
   ]);
   expect(readFileSync(join(causes, 'crash/reproduce.sh'), 'utf8')).toBe('second');
+});
+
+test.each([
+  [9, 'Steps: 1 member; Put'],
+  [0, 'May need a stall'],
+])('if its script has failed %i times, an entry says "%s"', (shownCount, conditions) => {
+  const out = mkdtempSync(join(tmpdir(), 'etcdsim-entry-'));
+  onTestFinished(() => rmSync(out, {recursive: true}));
+  mkdirSync(join(out, 'causes/crash'), {recursive: true});
+  writeFileSync(join(out, 'causes/crash/reproduction.json'), stored(shownCount));
+  const causes = [{name: 'crash', conditions: 'May need a stall'}];
+  expect(withReproductions({causes}, {out, program: 'etcdsim'}).causes[0].conditions).toBe(conditions);
 });

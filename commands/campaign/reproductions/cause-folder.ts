@@ -84,24 +84,25 @@ interface Place {
   readonly program: string;
 }
 
-function entryOf(cause: ReportedCause, {out, program}: Place): ReportedCause['reproduction'] {
+function entryOf(cause: ReportedCause, {out, program}: Place): Pick<ReportedCause, 'reproduction' | 'conditions'> {
   const folder = join(out, folderOfCause(cause));
-  const {confirmation, obstacle} = progressIn(folder) ?? {};
+  const {confirmation, obstacle, outline} = progressIn(folder) ?? {};
   if (obstacle !== undefined) {
     const failure = cause.small === undefined ? cause.record && join(out, cause.record) : folder;
     const command = failure && {command: reportLine({program, record: failure})};
-    return {text: obstacle.replace(/\.(?: .*)?$/s, ''), isConfirmed: false, ...command};
+    return {reproduction: {text: obstacle.replace(/\.(?: .*)?$/s, ''), isConfirmed: false, ...command}};
   }
-  if (confirmation === undefined) return undefined;
+  if (confirmation === undefined) return {};
   const command = `bash ${shellWord(join(folder, SCRIPT_FILE))}`;
-  return {text: confirmationText(confirmation), isConfirmed: isConfirmed(confirmation), command};
+  const reproduction = {text: confirmationText(confirmation), isConfirmed: isConfirmed(confirmation), command};
+  // What a real server has needed replaces the stalls and faults that a run may have needed.
+  return {reproduction, ...(reproduction.isConfirmed && outline !== undefined && {conditions: outline})};
 }
 
 /** Throws InputError. */
 export function withReproductions(report: CampaignReport, place: Place): CampaignReport {
-  const causes = report.causes.map((cause) => {
-    const reproduction = cause.status === 'resolved' ? undefined : entryOf(cause, place);
-    return reproduction === undefined ? cause : {...cause, reproduction};
-  });
+  const causes = report.causes.map((cause) =>
+    cause.status === 'resolved' ? cause : {...cause, ...entryOf(cause, place)},
+  );
   return {...report, causes};
 }

@@ -16,6 +16,8 @@ export const progressSchema = z.object({
   /** Why there is no script. */
   obstacle: z.string().optional(),
   confirmation: confirmationSchema.optional(),
+  /** The steps of the script in one sentence. */
+  outline: z.string().optional(),
   /** As the report names it. */
   recordName: z.string().optional(),
   /** What a later night needs to run the script. `versions`: of the programs that it starts, by their names. */
@@ -50,11 +52,12 @@ export const hasScript = ({files}: Reproduction): boolean => SCRIPT_FILE in file
 export function reproductionOf(tried: TriedReport, turnCount: number): Reproduction {
   const {script, obstacle, parts} = tried.report;
   const versions = Object.entries(script?.builds ?? {}).map(([program, {version}]) => [program, version]);
-  const toRun = script?.builds['etcd'] !== undefined && script.isUntied !== true;
+  const toRun = script?.builds['etcd'] !== undefined;
   const progress = {
     turnCount,
     obstacle,
     confirmation: tried.confirmation,
+    outline: script?.outline,
     recordName: parts.recordName,
     ...(toRun && {script: {isHeavy: script.isHeavy, source: script.source, versions: Object.fromEntries(versions)}}),
   };
