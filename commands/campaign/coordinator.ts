@@ -94,6 +94,7 @@ export class Coordinator {
   private hasSeenSignal = false;
   /** Present once that step has begun. */
   private reproducing: Promise<void> | undefined;
+  private reproducingSince: number | undefined;
   /** Only a night has them. */
   private readonly reproductions: NightReproductions | undefined;
   /** The first error of the search or of the periodic work next to it. It ends the campaign. */
@@ -256,7 +257,10 @@ export class Coordinator {
     // How long workers have waited is not known.
     const all = openQueue === undefined ? elapsed * threadCount : 0;
     const start = (this.startSeconds ?? elapsed) * threadCount;
-    return {seconds, spent: addSpent({all, start, ...this.threads.seconds()}, file.spent)};
+    const last = this.reproducingSince !== undefined && {
+      reproductions: (seconds - this.reproducingSince) * threadCount,
+    };
+    return {seconds, spent: addSpent({all, start, ...last, ...this.threads.seconds()}, file.spent)};
   }
 
   private get limitSeconds(): number {
@@ -320,6 +324,7 @@ export class Coordinator {
     const causes = () => results.reportSoFar(this.file).causes;
     if (!isTime(reproductions.due(causes()).length)) return;
     stopper.stopRuns('--time');
+    this.reproducingSince = this.options.seconds();
     const builds = Object.values(buildsIn(spec.overrides) ?? {});
     const earlierBuilds = (local.earlier ?? []).map(({build}) => build);
     const limits = {seconds, signal: stopper.over, threadCount};

@@ -12,6 +12,7 @@ const LABELS = {
   comparisons: 'comparisons',
   replays: 'replays',
   explanations: 'explanations',
+  reproductions: 'reproductions',
   start: 'start',
   rest: 'unfinished or idle',
 } as const;

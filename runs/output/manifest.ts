@@ -13,13 +13,22 @@ import {SPEC_SCHEMA} from '../spec.ts';
 export const MANIFEST_FILE = CAMPAIGN_FILE;
 const FORMAT = {format: 'etcdsim-campaign', formatVersion: 1} as const;
 
-const SPENT = z.record(z.enum(['all', 'start', 'causes', 'comparisons', 'replays', 'explanations']), z.number());
+const SPENT = z.object({
+  all: z.number(),
+  start: z.number(),
+  causes: z.number(),
+  comparisons: z.number(),
+  replays: z.number(),
+  explanations: z.number(),
+  /** The last step of a night. Other work goes on beside it, so it is an upper limit. */
+  reproductions: z.number().optional(),
+});
 
 export type Spent = Readonly<z.infer<typeof SPENT>>;
 
 export function addSpent(a: Spent, b: Spent | undefined): Spent {
   const sum = {...a};
-  for (const part of SPENT.keyType.options) sum[part] += b?.[part] ?? 0;
+  for (const part of SPENT.keyof().options) if (b?.[part] !== undefined) sum[part] = (sum[part] ?? 0) + b[part];
   return sum;
 }
 

@@ -18,3 +18,9 @@ test('the advised time is what the campaign has used, and one run of each missin
   const file = {spec: {targets: names.map((scenario) => ({scenario}))}, spent: {all: seconds}, seconds};
   expect(spentTimeOf(file, {scenarios}).secondsForAll).toBe(Math.round(seconds + missing));
 });
+
+test('the time in which a night has written reproductions is not idle', () => {
+  const file = {spec: {targets: [{scenario: 'search'}]}, spent: {all: 100, reproductions: 20}, seconds: 50};
+  const {seconds} = spentTimeOf(file, {scenarios: [{scenario: 'search', runCount: 9, seconds: 70}]});
+  expect(seconds).toEqual({search: 70, reproductions: 20, rest: 10});
+});

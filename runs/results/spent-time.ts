@@ -9,13 +9,15 @@ import type {Tally} from './tally.ts';
 export function spentTimeOf({spec, spent, seconds: elapsed}: Manifest, {scenarios}: Tally): SpentTime | undefined {
   if (spent === undefined) return undefined;
   const sources = new Map(spec.targets.map((target) => [target.scenario, sourceOf(target, spec)]));
-  const {all, ...beside} = spent;
+  const {all, reproductions, ...beside} = spent;
   const seconds: SpentTime['seconds'] = beside;
   for (const row of scenarios) {
     const source = sources.get(row.scenario) ?? 'scenarios';
     seconds[source] = (seconds[source] ?? 0) + row.seconds;
   }
-  seconds.rest = Math.max(0, all - Object.values(seconds).reduce((sum, one) => sum + one, 0));
+  const rest = Math.max(0, all - Object.values(seconds).reduce((sum, one) => sum + one, 0));
+  if (reproductions !== undefined) seconds.reproductions = Math.min(reproductions, rest);
+  seconds.rest = rest - (seconds.reproductions ?? 0);
   // When the time is short, the first runs come before all others, so the missing ones need only their own time.
   const workOf = (countOf: (runCount: number) => number): number =>
     scenarios.reduce((sum, row) => sum + countOf(row.runCount) * usualWorkOf('scenarios', row.scenario), 0);
