@@ -18,6 +18,7 @@ export const BY_RULE: readonly (readonly [
     'A put was accepted *beyond the quota*',
     'a member rejects puts when its database has reached its quota',
   ],
+  ['baseline-outcomes', ['refusal-lifted'], 'A request now *succeeds without a valid token or permission*'],
   ['alarm', ['write-during-alarm', 'lease-during-alarm'], 'A request was accepted despite a NOSPACE alarm'],
   ['compaction', ['read-rejected-as-compacted'], 'A read was *wrongly rejected* as compacted'],
   [

@@ -12,6 +12,7 @@ import {EXPERIMENTS} from '../cluster/probes/experiments/experiment-schema.ts';
 import {buildOverride, buildsIn, choiceOf, type PlanOverride, planFileIn} from '../history/overrides.ts';
 import {COST} from '../reports/baseline/cost-summary.ts';
 import {DIFFERENTIAL} from '../reports/baseline/differential-summary.ts';
+import {TEST_VERDICTS} from '../reports/baseline/own-tests.ts';
 import {BUILD_NAME, CHANGE_FIELDS, TESTED_BUILD} from './baseline/change/change.ts';
 
 const whole = z.number().int().min(0);
@@ -67,6 +68,12 @@ export const SPEC_SCHEMA = z.object({
       accepts: z.array(z.string()),
     })
     .optional(),
+  /** Present if `pull-request` has built etcd itself. They run in real time, so attempts and shards can differ in them. */
+  ownTests: z
+    .array(
+      z.object({folder: z.string(), name: z.string(), verdict: z.enum(TEST_VERDICTS), detail: z.string().optional()}),
+    )
+    .optional(),
   /** Of all shards together. Without `last`, only a limit ends the campaign. */
   seeds: z.object({first: whole, last: whole.optional()}),
   /** `index` counts from 1. */
@@ -109,7 +116,8 @@ export interface RunKey {
 }
 
 /** Equal for all shards of one campaign, and for a campaign that is continued with other limits or another state. */
-export function campaignKey({shard: _shard, limits: _limits, past: _past, ...rest}: CampaignSpec): string {
+export function campaignKey(spec: CampaignSpec): string {
+  const {shard: _shard, limits: _limits, past: _past, ownTests: _ownTests, ...rest} = spec;
   const drivers = driverHashesOf(rest);
   return fingerprintOf({...rest, overrides: withoutDrivers(rest.overrides), ...(drivers.length > 0 && {drivers})});
 }

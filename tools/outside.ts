@@ -19,6 +19,7 @@ import {
   findUnlistedBinary,
   findWorkflowChecks,
   hasNamespaces,
+  hasSandbox,
   NPM_MAJORS,
   REAL_RELEASES,
 } from '../base/testing/outside.ts';
@@ -49,6 +50,7 @@ await runTool('outside', async () => {
           findWorkflowChecks(),
           findKubernetes(),
           hasNamespaces() || undefined,
+          hasSandbox() || undefined,
         ];
   return hasBinaries && !others.includes(undefined) ? EXIT_OK : EXIT_UNKNOWN;
 });

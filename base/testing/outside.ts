@@ -197,3 +197,23 @@ export function hasNamespaces(environment: Environment = process.env): boolean {
   );
   return false;
 }
+
+/** Can bubblewrap make what `pull-request --heads` needs? As with namespaces, that depends on the machine. */
+export function hasSandbox(environment: Environment = process.env): boolean {
+  const args = [
+    '--unshare-all',
+    '--ro-bind',
+    '/',
+    '/',
+    '--proc',
+    '/proc',
+    '--overlay-src',
+    '/etc',
+    '--tmp-overlay',
+    '/tmp',
+    'true',
+  ];
+  if (spawnSync('bwrap', args, {env: {PATH: environment['PATH']}}).status === 0) return true;
+  console.warn('SKIPPED: tests that need a sandbox; install bubblewrap 0.11 or newer, and allow user namespaces');
+  return false;
+}

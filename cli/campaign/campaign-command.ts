@@ -71,6 +71,7 @@ interface Prepared {
   readonly accepted?: readonly string[];
   /** Standard output gets only a short review. */
   readonly isReview?: boolean;
+  readonly ownTests?: CampaignSpec['ownTests'];
 }
 
 /** Returns the exit code. */
@@ -83,7 +84,7 @@ export const campaignCommand = (
 async function campaign(
   names: readonly string[],
   given: CampaignArguments,
-  {startedMs = 0, accepted, isReview = false}: Prepared,
+  {startedMs = 0, accepted, isReview = false, ownTests}: Prepared,
 ): Promise<number> {
   const {out} = given;
   // Real members that wait for a core or a disk miss their timeouts.
@@ -102,7 +103,7 @@ async function campaign(
   if (tonight.shard.count === 1) requireFolder(given.state, '--state');
   requireFolder(out, '--out');
   const specFor = (keptId: string | undefined): CampaignSpec =>
-    withAvoided(withEarlier(wanted.specFor(keptId), earlier), state);
+    withAvoided(withEarlier({...wanted.specFor(keptId), ...(ownTests && {ownTests})}, earlier), state);
   const queue = given.queue && (await connectQueue(given.queue, warn));
   let release: (() => void) | undefined;
   try {

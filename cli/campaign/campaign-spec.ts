@@ -238,7 +238,8 @@ export function limitsOf({seeds, time = seeds === undefined ? DEFAULT_TIME : und
   };
 }
 
-function parseShard(text: string): CampaignSpec['shard'] {
+/** Throws InputError. */
+export function parseShard(text: string): CampaignSpec['shard'] {
   const [index = 0, count = 0] = /^(\d+)\/(\d+)$/.exec(text)?.slice(1).map(Number) ?? [];
   if (count < 1 || count > SHARDS_MAX)
     throw new InputError(

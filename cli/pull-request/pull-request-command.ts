@@ -10,49 +10,23 @@ import {carriedAccepts} from '../../commands/pull-request/carried-accepts.ts';
 import {type Change, hasCode, readChange} from '../../commands/pull-request/change.ts';
 import {type CiJob, ciJobOf} from '../../commands/pull-request/ci-job.ts';
 import {CAUSES_FOLDER} from '../../explain/save-explanation.ts';
-import type {Build} from '../../history/overrides.ts';
+import {brokenTestsText, OWN_TESTS} from '../../reports/baseline/own-tests.ts';
 import {logLine} from '../../reports/campaign/log-line.ts';
 import {counted} from '../../reports/format.ts';
-import {BUILDS_FOLDER, type BuildFiles, haveSamePrograms, keepBuild} from '../../runs/baseline/build-copies.ts';
-import {Worktree} from '../../runs/bisect/worktree.ts';
+import {BUILDS_FOLDER} from '../../runs/baseline/build-copies.ts';
 import {UNTESTED_CHANGE} from '../../runs/causes/names.ts';
 import {AcceptedFailures, readAccepted} from '../../runs/results/accepted-failures.ts';
 import {endsByItself} from '../../runs/spec.ts';
 import {readState} from '../../runs/state/state.ts';
-import {type CampaignArguments, campaignCommand} from '../campaign/campaign-command.ts';
+import {campaignCommand} from '../campaign/campaign-command.ts';
 import {limitsOf} from '../campaign/campaign-spec.ts';
 import {EXIT_OK} from '../exit-code.ts';
-import {buildsAt} from '../options/binary-option.ts';
-import {buildCommandOf, requireBuildOptions, unlessInterrupted} from '../options/build-option.ts';
-import {mayCampaignUseDriver, useDriver} from '../options/driver-option.ts';
+import {requireBuildOptions, unlessInterrupted} from '../options/build-option.ts';
+import {mayCampaignUseDriver} from '../options/driver-option.ts';
 import {parseJobs} from '../options/jobs.ts';
+import type {PullRequestArguments} from './pull-request-arguments.ts';
 import {PROW_JUNIT, reportNothingToTest} from './pull-request-output.ts';
-
-/** The options as commander returns them. */
-interface PullRequestArguments extends Omit<CampaignArguments, 'out'> {
-  readonly out?: string;
-  readonly base?: string;
-}
-
-interface Job {
-  readonly given: PullRequestArguments;
-  readonly out: string;
-  readonly needsDriver: boolean;
-  readonly say: (line: string) => void;
-}
-
-/** Paths of etcd. `binary` can begin with older releases. */
-interface Builds {
-  readonly binary: readonly string[];
-  readonly baseline: string;
-  /** They are known to be those after and before the change. */
-  readonly isOfChange: boolean;
-}
-
-/** Why there is nothing to run. */
-interface NoCampaign {
-  readonly reason: string;
-}
+import {buildHead, finishedBuilds, ownBuilds} from './review-builds.ts';
 
 /** A run takes a few seconds on one core, so even a slow laptop makes this many. A job that runs almost nothing does not. */
 const MS_PER_RUN = 30_000;
@@ -74,6 +48,9 @@ async function review(names: readonly string[], given: PullRequestArguments): Pr
   // One that exists may be a pipe, which can be read only once.
   if (given.diff !== undefined && given.diff !== '-' && !existsSync(given.diff)) readText(given.diff);
   requireFolder(out, '--out');
+  if ((given.heads ?? []).length > 0) return (await import('./heads-command.ts')).reviewHeads(names, given, {out, say});
+  const job = {given, out, say, needsDriver: mayCampaignUseDriver(names, given)};
+  if (given.onlyBase === true) return buildHead(job).then(() => EXIT_OK);
 
   // Finished builds need not come from the checkout in which the command runs.
   const hasRange = given.build !== undefined || given.base !== undefined || ci.base !== undefined;
@@ -85,7 +62,6 @@ async function review(names: readonly string[], given: PullRequestArguments): Pr
   const accepted = new AcceptedFailures([...listed, ...carried.map(({name}) => name)]);
   if (existsSync(given.state)) say(`uses the failures and plans of the campaigns in ${given.state} (--state)`);
 
-  const job = {given, out, say, needsDriver: mayCampaignUseDriver(names, given)};
   const builds =
     given.build === undefined
       ? await finishedBuilds(job, change)
@@ -99,12 +75,13 @@ async function review(names: readonly string[], given: PullRequestArguments): Pr
       given.build === undefined
         ? 'check that --binary has the change and --baseline lacks it'
         : 'check that --build compiles the folder in which it runs';
-    return reportNothingToTest({...builds, isExpected, advice}, ci, given.json === true);
+    const brokenTests = accepted.hasCause(OWN_TESTS) ? undefined : brokenTestsText(builds.ownTests);
+    return reportNothingToTest({...builds, isExpected, advice, brokenTests}, ci, given.json === true);
   }
 
   makeFolder(out);
   const diff = given.gitRange === undefined ? (given.diff ?? savedDiff(change, out)) : undefined;
-  const {isOfChange, ...paths} = builds;
+  const {isOfChange, ownTests, ...paths} = builds;
   const own = {change: isOfChange ? ('in-build' as const) : ('claimed' as const), ...(minRuns && {minRuns})};
   const options = {...given, ...paths, ...own, out, diff, state: copyOfState(given.state, out)};
   const code = await campaignCommand(
@@ -114,6 +91,7 @@ async function review(names: readonly string[], given: PullRequestArguments): Pr
       startedMs: performance.now(),
       accepted: carried.map(({name}) => name),
       isReview: true,
+      ownTests,
     },
   );
   prepareUpload(out, ci, code);
@@ -128,8 +106,6 @@ function requireBuilds(given: PullRequestArguments): void {
       'give your command that builds etcd with --build COMMAND, or two finished builds with --binary PATH --baseline PATH',
     );
   requireBuildOptions(given);
-  if (build !== undefined && baseline !== undefined)
-    throw new InputError('--build and --baseline cannot be combined: the command builds the baseline too, at --base');
 }
 
 /** Undefined: the seeds end the campaign, so every scenario runs. */
@@ -145,58 +121,6 @@ function changeLines({base, source, commits, files, uncommitted, isShallow}: Cha
     `the change: ${counted(files.length, 'file')} in ${parts} since ${base.slice(0, 7)} (from ${source})`,
     ...(isShallow ? ['this clone is shallow, so Etcdsim-Accept is not read from the commits that it lacks'] : []),
   ];
-}
-
-async function ownBuilds({given, out, say, needsDriver}: Job, change: Change): Promise<Builds | NoCampaign> {
-  const {build: command, binary: older = []} = given;
-  // A job with a wrong base must not be green for every pull request.
-  if (change.files.length === 0 && change.commits.length === 0)
-    throw new InputError(
-      `${change.source}: nothing has changed since then; name the commit before your change with --base`,
-    );
-  if (!hasCode(change, command)) return {reason: 'the change touches no code of the binary'};
-  const how = buildCommandOf(given, needsDriver);
-  const worktree = await Worktree.open(change);
-  try {
-    say('building the change');
-    const tested = await worktree.build({name: 'the change', commit: change.head, patch: change.uncommitted}, how);
-    say('building the base');
-    const baseline = await worktree.build({name: 'the base', commit: change.base}, how);
-    const builds = kept([tested], baseline, true, out);
-    return 'reason' in builds ? builds : {...builds, binary: [...older, ...builds.binary]};
-  } finally {
-    worktree.close();
-  }
-}
-
-async function finishedBuilds(
-  {given, out, needsDriver}: Job,
-  change: Change | undefined,
-): Promise<Builds | NoCampaign> {
-  const buildsOf = async (paths: readonly string[], option: string): Promise<Build[]> =>
-    (await buildsAt(paths, option)).map(([, build]) => build);
-  const tested = await buildsOf(given.binary ?? [], '--binary');
-  const baseline = must((await buildsOf([must(given.baseline, 'it was checked')], '--baseline'))[0], 'a path has one');
-  // etcd's scripts/build_lib.sh links the commit into the binary.
-  const isAt = (hash: string, {commit}: Build): boolean => commit !== undefined && hash.startsWith(commit);
-  const isOfChange =
-    change !== undefined &&
-    change.files.length > 0 &&
-    (!hasCode(change) || (isAt(change.base, baseline) && tested.some((one) => isAt(change.head, one))));
-  if (!needsDriver) return kept(tested, baseline, isOfChange, out);
-  const withDrivers = [];
-  for (const one of tested) withDrivers.push(await useDriver(one));
-  return kept(withDrivers, await useDriver(baseline, {isBaseline: true}), isOfChange, out);
-}
-
-function kept(
-  binary: readonly BuildFiles[],
-  baseline: BuildFiles,
-  isOfChange: boolean,
-  out: string,
-): Builds | NoCampaign {
-  if (binary.every((one) => haveSamePrograms(one, baseline))) return {reason: 'both builds are the same file'};
-  return {binary: binary.map((one) => keepBuild(one, out)), baseline: keepBuild(baseline, out), isOfChange};
 }
 
 /** Returns the path. Unlike a range of commits, it includes what is not committed yet. */

@@ -1,9 +1,10 @@
 // cli/pull-request/pull-request-program.ts: the command `pull-request`: the options of `campaign`, with other defaults, and those for building.
-import type {Command, Option} from 'commander';
+import {type Command, Option} from 'commander';
 import {must} from '../../base/assert.ts';
 import {addCampaignOptions} from '../campaign/campaign-program.ts';
 import type {Exits} from '../data-dir/data-dir-program.ts';
 import {addBuild} from '../options/options.ts';
+import {collect} from '../options/values.ts';
 
 const AFTER = `
 Lines "Etcdsim-Accept: NAME" in the commit messages, or in the description of a pull request on GitHub, are added to --accept.
@@ -12,11 +13,14 @@ Exit codes: those of \`campaign\`. A build that fails is invalid input.
 Example: etcdsim pull-request --build ./my-build.sh --time 5m`;
 
 const DESCRIPTIONS: Readonly<Record<string, string>> = {
-  '--time': 'end the search after this time, which does not include the builds (default: 10m without --seeds)',
+  '--time':
+    'end the search after this time, which does not include the builds or the Go tests (default: 10m without --seeds; with --heads, 3m for each)',
   '--stop-after': 'stop after finding this many root causes that fail the job',
   '--min-runs': 'do not pass with fewer runs (default: one for each 30 s of --time)',
   '--binary': 'the finished build with your change; with --build, an older release for upgrades',
-  '--baseline': 'the finished build before your change, or a release to download',
+  '--baseline':
+    'the finished build before your change, or a release to download; with --build, the base is then not built',
+  '--shard': "this machine's part of the seeds, or of --heads, as in 3/16",
   '--diff': 'a unified diff of the change, for finished builds (default: the one since --base)',
   '--state': 'the state of your nightly campaigns, which is only read',
   '--out':
@@ -35,10 +39,19 @@ export function addPullRequest(program: Command, exits: Exits): void {
       '--base <ref>',
       'the branch or commit into which the change will be merged (default: in CI, the base of the pull request; else the nearest of the default and release branches)',
     )
+    .option(
+      '--heads <refs>',
+      'review each of these branches, commits or numbers of pull requests in a sandbox, applied to --base (default: HEAD), and print one table; can be repeated, or a list with commas',
+      collect,
+      [],
+    )
+    .addOption(new Option('--only-base').hideHelp())
     .action(
-      exits(async (names: string[], given) =>
-        (await import('./pull-request-command.ts')).pullRequestCommand(names, given),
-      ),
+      exits(async (names: string[], given) => {
+        const typed = command.options.filter((one) => command.getOptionValueSource(one.attributeName()) === 'cli');
+        const {pullRequestCommand} = await import('./pull-request-command.ts');
+        return pullRequestCommand(names, {...given, typed: typed.map(({long}) => long)});
+      }),
     );
   addCampaignOptions(command);
   const optionOf = (name: string): Option =>

@@ -1,45 +1,11 @@
 // `etcdsim pull-request` in a small repository, whose build command copies files.
-import {execFileSync} from 'node:child_process';
-import {existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {existsSync, readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {expect, onTestFinished, test} from 'vitest';
+import {expect, test} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
-import {newFolder, startEtcdsim} from '../testing/campaigns.ts';
+import {repository} from './testing/repository.ts';
 
-const NO_JOB = {PULL_BASE_SHA: '', PROW_JOB_ID: '', GITHUB_EVENT_PATH: ''};
 const COPY = 'mkdir bin; cat *.go > bin/etcd';
-
-/** A branch that has left `main`. */
-function repository(files = {'main.go': 'base\n'}) {
-  const top = newFolder();
-  onTestFinished(() => rmSync(top, {recursive: true}));
-  const [folder, temporary] = [join(top, 'checkout'), join(top, 'tmp')];
-  for (const one of [folder, temporary]) mkdirSync(one);
-  const git = (...words) =>
-    execFileSync('git', ['-c', 'user.name=t', '-c', 'user.email=t@example.com', ...words], {
-      cwd: folder,
-      encoding: 'utf8',
-    }).trim();
-  const write = (some) => {
-    for (const [name, text] of Object.entries(some)) writeFileSync(join(folder, name), text);
-  };
-  const commit = (some, message = 'change') => {
-    write(some);
-    git('add', '.');
-    git('commit', '--quiet', '--message', message);
-    return git('rev-parse', 'HEAD');
-  };
-  git('init', '--quiet', '--initial-branch', 'main');
-  const base = commit(files);
-  git('checkout', '--quiet', '-b', 'topic');
-  const start = (args, env = {}) =>
-    startEtcdsim(['pull-request', ...args], folder, {...NO_JOB, TMPDIR: temporary, ...env});
-  const expectNoWorktree = () => {
-    expect(git('worktree', 'list').split('\n')).toHaveLength(1);
-    expect(readdirSync(temporary).filter((name) => /^etcdsim-(build|index)/.test(name))).toEqual([]);
-  };
-  return {top, folder, base, git, write, commit, start, expectNoWorktree};
-}
 
 test('builds the files as they are and the merge base, and leaves the checkout alone', async () => {
   const {git, write, commit, start, expectNoWorktree} = repository({'main.go': 'base\n', 'gone.go': 'gone\n'});

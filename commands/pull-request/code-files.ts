@@ -1,5 +1,7 @@
 // commands/pull-request/code-files.ts: whether a changed file can change etcd, etcdctl or etcdutl. What is not known to be harmless can.
 
+import {tokensOf} from './go-source.ts';
+
 /** etcd's `tests`, `tools` and `contrib` have programs of their own, which the server does not import. */
 const NO_CODE = [
   /(\.md|_test\.go|\.sample)$/,
@@ -9,17 +11,6 @@ const NO_CODE = [
   // These two set the flags of the compiler and the linker.
   /^scripts\/(?!build(_lib)?\.sh$)/,
 ];
-
-const TOKEN = /\/\/.*|\/\*[\s\S]*?\*\/|`[^`]*`|"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|\w+|\S|\n/g;
-/** The compiler reads these comments. */
-const DIRECTIVE = /^\/\/(go:|line |export | ?\+build)/;
-
-/** Without comments and spaces. A line end can end a statement, so each run of them stays as one. */
-const tokensOf = (source: string): string =>
-  (source.match(TOKEN) ?? [])
-    .filter((token) => !/^\/[/*]/.test(token) || DIRECTIVE.test(token))
-    .filter((token, at, all) => token !== '\n' || all[at - 1] !== '\n')
-    .join(' ');
 
 /** A failpoint is a block of comments. */
 const failpointsOf = (source: string): string => (source.match(/\/\/ *gofail:.*(\n\s*\/\/.*)*/g) ?? []).join();
@@ -33,3 +24,7 @@ export const differsOnlyInComments = (before: string, after: string): boolean =>
 /** `command`: the user's build command, which can run any script. */
 export const isNoCode = (file: string, command = ''): boolean =>
   NO_CODE.some((pattern) => pattern.test(file)) && !command.includes(file);
+
+/** What a test needs of a change, apart from the code that it tests. etcd's `tests` also has the helpers of its suites. */
+export const isOfTests = (file: string): boolean =>
+  /_test\.go$|(^|\/)testdata\/|^tests\//.test(file) && !/(^|\/)go\.(mod|sum)$/.test(file);

@@ -9,7 +9,7 @@ import {nameOfLine, ownLinesOf} from '../../sim/linux/traps/stall-places.ts';
 const PASSES = {first: 10, later: 3} as const;
 const RESTS_IN_RUN = 24;
 /** How much more often a place is chosen than one in a library. */
-const WEIGHTS = {test: 16, package: 8, project: 4, library: 1} as const;
+const WEIGHTS = {aimed: 128, test: 16, package: 8, project: 4, library: 1} as const;
 
 /** Goroutines that have passed a place one after the other, from a certain time on. */
 export interface Passes {
@@ -49,12 +49,19 @@ export function ownFunctionsOf(table: GoTable): readonly GoFunction[] {
 /** go.etcd.io, or github.com/user. */
 const ownerOf = ({fullName}: GoFunction): string => /^(?:git\w+\.com\/)?[^/]*/.exec(fullName)?.[0] ?? '';
 
-/** `ran`: the functions that the test executes. `endUs`: how long it takes. The places grow while it runs. */
+interface WatchedTest {
+  readonly name: string;
+  /** How long it takes. */
+  readonly endUs: number;
+  /** Lines outside of test files. */
+  readonly aimedAt: readonly string[];
+}
+
+/** `ran`: the functions that the test executes. The places grow while it runs. */
 export function watchPlaces(
   table: GoTable,
   ran: readonly GoFunction[],
-  name: string,
-  endUs: number,
+  {name, endUs, aimedAt}: WatchedTest,
 ): {readonly places: ReadonlyMap<string, ReachedPlace>; readonly watched: NonNullable<TestObservers['watched']>} {
   const test = ran.find(({fullName}) => fullName.endsWith(`.${name}`));
   const folder = test && posix.dirname(fileOf(table, test));
@@ -71,7 +78,7 @@ export function watchPlaces(
   const places = new Map<string, ReachedPlace>();
   const restsUntilUs = new Map<string, number>();
   const arm: NonNullable<TestObservers['watched']>['arm'] = (machine) =>
-    armPlaces(machine, lines, true, {
+    armPlaces(machine, [...lines, ...aimedAt], true, {
       matches: () => true,
       restsUntilUs: (place) => restsUntilUs.get(place) ?? 0,
       reached: () => 0,
@@ -80,7 +87,7 @@ export function watchPlaces(
         const reached = places.getOrInsertComputed(place, () => ({
           place,
           function: one.name,
-          weight: weightOf(one),
+          weight: aimedAt.includes(place) ? WEIGHTS.aimed : weightOf(one),
           passes: [],
         }));
         const {passes} = reached;

@@ -27,6 +27,8 @@ export interface StressRequest extends Pick<SearchContext, 'seeds' | 'seedsAfter
   /** Of the search. Shrinking a failure that it has found can take as long again. */
   readonly timeMs: number;
   readonly recorded?: (RecordedFailure & Pick<TestPlan, 'wallUs'>) | undefined;
+  /** Further lines at which goroutines can be late, as `path/file.go:12`. They are preferred. */
+  readonly lines?: readonly string[] | undefined;
   /** The user wants the results so far. */
   readonly signal: AbortSignal;
   ran(): void;
@@ -88,7 +90,13 @@ class Stress {
     learns: TrialTask['learns'],
   ): Promise<Trial> {
     const {request, surroundings, checkout} = this;
-    const task = {program: {...request.program, args}, plan: {...own, ...surroundings}, seed, checkout};
+    const task = {
+      program: {...request.program, args},
+      plan: {...own, ...surroundings},
+      seed,
+      checkout,
+      lines: request.lines,
+    };
     const trial = await this.pool.run(learns === undefined ? task : {...task, learns});
     request.ran();
     return trial;

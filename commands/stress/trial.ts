@@ -9,6 +9,8 @@ import {ownFunctionsOf, type ReachedPlace, watchPlaces} from './places.ts';
 export interface TrialTask extends TestRun {
   /** The folder of this computer that the root of the plan stands for. */
   readonly checkout: string;
+  /** See StressRequest. */
+  readonly lines?: readonly string[] | undefined;
   /** What it learns in addition. The places need the functions that have run, by their addresses. */
   readonly learns?: 'output' | 'functions' | {readonly placesIn: readonly number[]; readonly endUs: number};
 }
@@ -24,12 +26,16 @@ export interface Trial extends Pick<TestOutcome, 'result' | 'subtests' | 'record
 const BUSY = {cpuSecondsMin: 10, usPerCpuSecond: 20_000} as const;
 
 export function makeTrial(task: TrialTask): Trial {
-  const {program, plan, checkout, learns} = task;
+  const {program, plan, checkout, learns, lines = []} = task;
   const table = tableOf(locateProgram(program));
   const output: string[] = [];
   const watch =
     typeof learns === 'object' && table !== undefined
-      ? watchPlaces(table, functionsAt(table, learns.placesIn), plan.goTest, learns.endUs)
+      ? watchPlaces(table, functionsAt(table, learns.placesIn), {
+          name: plan.goTest,
+          endUs: learns.endUs,
+          aimedAt: lines,
+        })
       : undefined;
   const observers: TestObservers = {
     files: filesOfComputer(plan.root, checkout),

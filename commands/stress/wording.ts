@@ -18,23 +18,23 @@ function placeOf({stack, delay}: MadeDelay): string {
   return frame === undefined ? delay.place : `${posix.basename(frame.file)}:${frame.line} (${frame.name})`;
 }
 
-function conditionOf({slowness: {syncUs, socketUs}, trial: {made}}: Flake): string {
+export function conditionOf({slowness: {syncUs, socketUs}, trial: {made}}: Flake): string {
   const late = made.map((one, index) => {
     const {length} = one.timesUs;
     const who = index === 0 ? 'one goroutine' : 'one';
     return `${who} is ${ms(one.delay.us)} late${length === 1 ? '' : ` ${length} times`} at ${placeOf(one)}`;
   });
   const longestUs = Math.max(...made.map(({delay}) => delay.us));
-  return listed([
+  const conditions = listed([
     ...(made.length > DELAYS_NAMED ? [`goroutines are up to ${ms(longestUs)} late at ${made.length} places`] : late),
     ...(syncUs > 0 ? [`each fsync takes ${ms(syncUs)} longer`] : []),
     ...(socketUs > 0 ? [`each write to a socket takes ${ms(socketUs)}`] : []),
   ]);
+  return conditions || 'goroutines take another order';
 }
 
 function headline(test: string, flake: Flake): string {
-  if (flake.calm === undefined)
-    return `FLAKY  ${test} fails if ${conditionOf(flake) || 'goroutines take another order'}`;
+  if (flake.calm === undefined) return `FLAKY  ${test} fails if ${conditionOf(flake)}`;
   const {failedCount, runCount} = flake.calm;
   const label = failedCount === runCount && runCount > 1 ? 'FAILS' : 'FLAKY';
   return `${label}  ${test} fails without any delay, with ${failedCount} of ${counted(runCount, 'seed')}`;

@@ -45,6 +45,7 @@ const TABLE: Readonly<Record<Severity, Row>> = {
       'empty-password-accepted',
       'old-token-accepted',
       'idle-token-accepted',
+      'refusal-lifted',
     ],
   },
   data: {
@@ -95,7 +96,7 @@ const TABLE: Readonly<Record<Severity, Row>> = {
 const BEST_EFFORT: readonly string[] = ['grpc-proxy', 'clientv3/cache'];
 
 /** etcd's errors for a caller whom it does not know, or who lacks the permission. */
-const REFUSAL = /permission denied|user name is empty|invalid auth token|authentication failed/;
+export const REFUSAL = /permission denied|user name is empty|invalid auth token|authentication failed/;
 
 /** These rules are about any request. They are a vulnerability if etcd should have refused the caller, and has not. */
 function lacksRefusal({rule, message, error, expectation = '', reason = ''}: Ranked): boolean {

@@ -18,6 +18,8 @@ export interface BehaviourChange {
   readonly context: string;
   /** `file.go:12`: the last changed line that has run before it. */
   readonly line?: string | undefined;
+  /** The baseline crashes or hangs there, which no check has reported. */
+  readonly endsFailure?: boolean | undefined;
   /** What else differs in the same script. */
   readonly others: readonly string[];
 }

@@ -5,6 +5,8 @@ import type {RaceAccess} from '../../history/findings/race-report.ts';
 import type {Severity} from '../../history/findings/severities.ts';
 import type {CostSummary} from '../baseline/cost-summary.ts';
 import type {DifferentialSummary} from '../baseline/differential-summary.ts';
+import type {Fix} from '../baseline/fixes.ts';
+import type {OwnTest} from '../baseline/own-tests.ts';
 import type {Lead} from '../story/story.ts';
 import type {Bisected} from './guilty-commit.ts';
 import type {Named} from './named.ts';
@@ -235,10 +237,14 @@ export interface Coverage {
   readonly packages: readonly (CoveredFunctions & {readonly name: string})[];
   /**
    * Those that differ from the last build, or from the baseline, then also in libraries. `notMeasured`: more of them, in Go's standard library or in
-   * assembly. `movedCount`: how many more differ only in offsets.
+   * assembly. `movedCount`: how many more differ only in offsets. `withoutLines`: those for which no changed line stands, as in a dependency.
    */
   readonly changed?:
-    | (CoveredFunctions & {readonly notMeasured: readonly string[]; readonly movedCount?: number | undefined})
+    | (CoveredFunctions & {
+        readonly notMeasured: readonly string[];
+        readonly movedCount?: number | undefined;
+        readonly withoutLines?: CoveredFunctions;
+      })
     | undefined;
 }
 
@@ -390,12 +396,17 @@ export interface CampaignReport extends FailRules {
         readonly sha256: string;
         readonly commit?: string | undefined;
         readonly changed: readonly string[];
+        /** The flags, as `--name`, and the feature gates that only the build has. */
+        readonly newSettings?: readonly string[] | undefined;
         readonly isSameFile?: boolean;
       }
     | undefined;
   /** Absent without a baseline, or if that is the same file. */
   readonly change?: ChangeSummary | undefined;
-  /** Of a review: the known bugs, as `#18055`, and the open causes that fail on the baseline, and not on the build. */
+  /** The new and changed Go tests of the change; absent if the job has not built etcd itself. */
+  readonly ownTests?: readonly OwnTest[] | undefined;
+  /** Of a review: what fails on the baseline, and not on the build. `fixes` has only the names. */
+  readonly fixed?: readonly Fix[] | undefined;
   readonly fixes?: readonly string[] | undefined;
   /** How many others were not tried to the end. */
   readonly untriedFixCount?: number | undefined;

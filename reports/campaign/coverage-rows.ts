@@ -76,6 +76,40 @@ export function changedBranchesIn(changed: ChangedLines | undefined): BranchCoun
 export const changedBranchesText = ({count, ranCount}: BranchCounts): string =>
   `${grouped(ranCount)} of ${counted(count, 'changed branch', 'changed branches')} ran`;
 
+type Covered = Pick<CampaignReport['trust'], 'changedLines' | 'coverage'>;
+
+/** The changed functions for which no changed line stands, as those of a dependency. Undefined: there are none. */
+export function changedFunctionsIn({coverage}: Covered): BranchCounts | undefined {
+  const {count = 0, neverRan = []} = coverage?.changed?.withoutLines ?? {};
+  return count === 0 ? undefined : {count, ranCount: count - neverRan.length};
+}
+
+/** How much of the change has run, for the first line of a review. */
+export function changedPartsTexts(trust: Covered): string[] {
+  const [branches, functions] = [changedBranchesIn(trust.changedLines), changedFunctionsIn(trust)];
+  const where = branches === undefined ? '' : ' of dependencies';
+  return [
+    branches && changedBranchesText(branches),
+    functions && `${grouped(functions.ranCount)} of ${counted(functions.count, 'changed function')}${where} ran`,
+  ].filter((text) => text !== undefined);
+}
+
+/** A function of which no changed line has run stands for all of them, and comes first. `short`: for a place. */
+export function neverRanIn({changedLines, coverage}: Covered, short: (place: string) => string): string[] {
+  const lines = changedLines?.lines ?? [];
+  const isWhole = (range: MissedRange): boolean => !lines.some((one) => one.function === range.function && one.hasRun);
+  const {whole = [], parts = []} = Object.groupBy(missedRanges(lines), (range) => (isWhole(range) ? 'whole' : 'parts'));
+  const ofParts = [...Map.groupBy(parts, (range) => range.function)].map(
+    ([name, own]) =>
+      `${name} at ${short(placeOf(own[0] as MissedRange))}${own.length > 1 ? ` (${own.length} places)` : ''}`,
+  );
+  return [
+    ...new Set(whole.map((range) => range.function)),
+    ...ofParts,
+    ...(coverage?.changed?.withoutLines?.neverRan ?? []),
+  ];
+}
+
 export function changedLineRows({lines, warnings}: ChangedLines): TrustRow[] {
   const missed = missedRanges(lines);
   const ran = `${grouped(lines.filter(({hasRun}) => hasRun).length)} of ${grouped(lines.length)}`;

@@ -58,9 +58,9 @@ export function junitXml(report: CampaignReport): string {
   return xmlOf(suites);
 }
 
-/** For a job that had nothing to test. */
-export function skippedJunitXml(message: string): string {
-  const tests = [{name: 'the change is tested', problem: {...NOT_RUN, message}}];
+/** For a job that had no builds to compare. `hasFailed`: because of the change's own tests. */
+export function skippedJunitXml(message: string, hasFailed = false): string {
+  const tests = [{name: 'the change is tested', problem: errorIf(hasFailed, message) ?? {...NOT_RUN, message}}];
   return xmlOf([{name: 'etcdsim', className: 'etcdsim', tests}]);
 }
 

@@ -202,7 +202,7 @@ function table(head: readonly string[], rows: readonly (readonly string[])[], al
 }
 
 /** Users' text inside a line: no markup, link, emoji or formula. */
-function text(plain: string): string {
+export function text(plain: string): string {
   const line = [...printable(plain)];
   const short = line.length > TEXT_LENGTH_MAX ? `${line.slice(0, TEXT_LENGTH_MAX).join('')}…` : line.join('');
   return short.replace(/[\\`*_[\]<>&|~#$@]|:(?=\S)|(?<=www)\./gi, '\\$&');

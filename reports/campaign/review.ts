@@ -4,16 +4,18 @@ import {acceptLine} from '../baseline/baseline-words.ts';
 import type {ReportedCost} from '../baseline/cost-summary.ts';
 import {amountText, changeText, costText, MEASURE_WORDS, mainCosts, whereText} from '../baseline/cost-words.ts';
 import {capitalized, leftOutText} from '../baseline/differential-words.ts';
+import {fixLines} from '../baseline/fixes.ts';
+import {ownTestLines} from '../baseline/own-tests.ts';
 import {counted, grouped, listed, someOf} from '../format.ts';
 import type {CampaignReport, ChangedBehaviour, ReportedCause} from './campaign-report.ts';
 import {causeText} from './cause-words.ts';
-import {changedBranchesIn, changedBranchesText, missedRanges, placeOf} from './coverage-rows.ts';
+import {changedPartsTexts, neverRanIn} from './coverage-rows.ts';
 import {isFailing} from './failing.ts';
 import {logCommand, logLine} from './log-line.ts';
 import {nameText} from './named.ts';
 import {
-  fixesLines,
   hasReachedChange,
+  newSettingLines,
   nextStep,
   OUTCOME_WORDS,
   outcomeText,
@@ -27,6 +29,7 @@ const REVIEW_LINES_MAX = 25;
 /** A longer line would wrap several times. Commands stay whole. */
 const TEXT_LENGTH_MAX = 360;
 const CAUSES_MAX = 2;
+const TEST_LINES_MAX = 3;
 const OTHERS_MAX = 1;
 
 /** The first line stands for it. The others are shown if there is room. */
@@ -95,15 +98,14 @@ function firstLine(report: CampaignReport, changeCount: number, costs: readonly 
     ...(costs.length === 0 ? [] : [`${counted(costs.length, 'change')} of cost`]),
   ];
   const withFound = found.length === 0 ? '' : `, with ${listed(found)}`;
-  const branches = changedBranchesIn(report.trust.changedLines);
-  const ran = branches === undefined ? [] : [changedBranchesText(branches)];
+  const ran = changedPartsTexts(report.trust);
   const word = OUTCOME_WORDS[outcome];
   if (outcome === 'passed') {
     const isUnfinished = differential !== undefined && leftOutText(differential) !== '';
     const doubts = [...untestedText(report), ...(isUnfinished ? ['the differential test has not ended'] : [])];
     return [`${word}${withFound}${doubts.length === 0 ? '' : `, but ${listed(doubts)}`}`, ...ran].join('; ');
   }
-  if (outcome === 'failed' && !causes.some((cause) => isFailing(cause, report)))
+  if (outcome === 'failed' && reason === undefined && !causes.some((cause) => isFailing(cause, report)))
     return [`${word}${withFound}, because of --fail-on`, ...ran].join('; ');
   const why = [
     outcomeText(report),
@@ -132,7 +134,7 @@ function testedText(report: CampaignReport): string {
 function lastLines(report: CampaignReport, old: readonly ReportedCause[], page: string | undefined): string[] {
   const {differential, cost, trust, untested = [], outcome, untriedFixCount} = report;
   const hasFailed = outcome === 'failed';
-  const neverRan = missedRanges(trust.changedLines?.lines ?? []).map((range) => shortPlace(placeOf(range)));
+  const neverRan = neverRanIn(trust, shortPlace);
   const lacksCosts = cost !== undefined && cost.comparedCount + cost.skipped.length < (cost.actionCount ?? 1);
   const leftOut = [
     differential && leftOutText(differential),
@@ -194,9 +196,14 @@ export function reviewLines(report: CampaignReport, page?: string): string[] {
   const old = all.filter((cause) => tagOf(cause) === 'old' && !isFailing(cause, report));
   const own = all.filter((cause) => !old.includes(cause));
   const [changes, costs] = [changeEntries(report), costEntries(report)];
+  const evidence = [
+    ...fixLines(report.fixed ?? []),
+    ...ownTestLines(report.ownTests).slice(0, TEST_LINES_MAX),
+    ...newSettingLines(report),
+  ];
   const head = [
     firstLine(report, changes.length, costs),
-    ...fixesLines(report).map((line) => `  ${line}`),
+    ...evidence.map((line) => `  ${cut(line)}`),
     ...own.slice(0, CAUSES_MAX).flatMap((cause) => causeEntry(cause, report)),
   ];
   const further = own.slice(CAUSES_MAX).map((cause): Entry => [`  ${statusWord(cause, report)}  ${cause.title}`]);

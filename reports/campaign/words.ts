@@ -7,7 +7,9 @@ import {COST} from '../baseline/cost-summary.ts';
 import {costText, costWarningText, isOpenWarning} from '../baseline/cost-words.ts';
 import {differentialRows} from '../baseline/differential-words.ts';
 import {endText, experimentRows} from '../baseline/experiment-words.ts';
-import {counted, grouped, listed, someOf} from '../format.ts';
+import {fixLines} from '../baseline/fixes.ts';
+import {ownTestRows} from '../baseline/own-tests.ts';
+import {counted, grouped, someOf} from '../format.ts';
 import {nightText, undatedIn} from './age-words.ts';
 import type {CampaignReport, Outcome, ReportedCause, ReportedScenario} from './campaign-report.ts';
 import {branchRow, changedLineRows, changedText, packageLines, situationRow} from './coverage-rows.ts';
@@ -44,9 +46,10 @@ export const hasReachedChange = ({trust, differential}: CampaignReport): boolean
   trust.experiments?.lines.some(({actionCount}) => actionCount > 0) === true;
 
 /** At most one. */
-export function fixesLines({fixes = []}: CampaignReport): string[] {
-  const proof = fixes.length === 1 ? 'it fails on the base, and passes here' : 'they fail on the base, and pass here';
-  return fixes.length === 0 ? [] : [`Fixes ${listed(fixes)}: ${proof}`];
+export function newSettingLines({baseline, past}: CampaignReport): string[] {
+  const names = past === undefined ? (baseline?.newSettings ?? []) : [];
+  const words = names.map((name) => `the ${name.startsWith('--') ? 'flag' : 'feature gate'} ${name}`);
+  return names.length === 0 ? [] : [`Adds ${someOf(words)}`];
 }
 
 function untestedChange(report: CampaignReport): string[] {
@@ -316,7 +319,11 @@ export function trustRows(report: CampaignReport): TrustRow[] {
       isAlwaysShown: true,
     },
     report.trust.situationCounts && situationRow(report.trust.situationCounts),
-    ...fixesLines(report).map((text): TrustRow => ({label: 'this change', text, tone: 'good', isAlwaysShown: true})),
+    ...ownTestRows(report.ownTests),
+    ...newSettingLines(report).map((text): TrustRow => ({label: 'this change', text, tone: 'warn'})),
+    ...fixLines(report.fixed ?? []).map(
+      (text): TrustRow => ({label: 'this change', text, tone: 'good', isAlwaysShown: true}),
+    ),
     ...(report.trust.changedLines === undefined ? [] : changedLineRows(report.trust.changedLines)),
     ...(report.differential === undefined ? [] : differentialRows(report.differential)),
     ...(report.trust.experiments === undefined ? [] : experimentRows(report.trust.experiments)),

@@ -3,9 +3,10 @@
 // the command do not outlast close(), a signal or a failure of etcdsim.
 import {spawn} from 'node:child_process';
 import {once} from 'node:events';
-import {mkdirSync, rmSync, statSync} from 'node:fs';
+import {closeSync, mkdirSync, openSync, readFileSync, rmSync, statSync} from 'node:fs';
 import {join} from 'node:path';
 import {onEndSignals} from '../../base/host/end-signals.ts';
+import {reasonOf} from '../../base/host/file-failure.ts';
 import {askGit, git, withoutRepository} from '../../base/host/git.ts';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
@@ -29,16 +30,33 @@ export interface Source {
   readonly patch?: Buffer;
 }
 
+export interface Executed {
+  /** How it has failed, as in `failed with exit code 1`. */
+  readonly failure: string | undefined;
+  readonly output: string;
+}
+
+interface Place {
+  readonly cwd: string;
+  /** It is killed after that. */
+  readonly timeoutMs?: number;
+}
+
 export class BuildInterrupted extends Error {}
 
 /** For the command, between SIGTERM and SIGKILL. CI systems kill a job a few seconds after their signal. */
 const GRACE_MS = 2_000;
+const STDERR = 2;
+
+const nameOf = ({name, commit}: Source): string => `${name} (${commit.slice(0, 7)})`;
+const buildOf = (source: Source): string => `the build of ${nameOf(source)}`;
 
 /** Call close() at the end. */
 export class Worktree {
+  /** The root of the checkout. */
+  readonly tree: string;
   private readonly checkout: Checkout;
   private readonly folder: BuildFolder;
-  private readonly tree: string;
   private readonly stopSignals = onEndSignals((signal) => this.interrupt(signal));
   private readonly interruption = new AbortController();
   private isAdded = false;
@@ -63,17 +81,35 @@ export class Worktree {
     return this.interruption.signal.reason;
   }
 
-  /** Returns a copy of the build, which lasts until close(). Throws InputError and BuildInterrupted. */
-  async build({commit, name, patch}: Source, {command, built, addDriver}: BuildCommand): Promise<BuildFiles> {
-    const what = `${name} (${commit.slice(0, 7)})`;
-    this.requireGoingOn(what);
+  /** Says that the builds were interrupted. */
+  get signal(): AbortSignal {
+    return this.interruption.signal;
+  }
+
+  /** A folder for other files, which last until close(). */
+  get scratch(): string {
+    return this.folder.path;
+  }
+
+  /** Returns the folder in which the build command runs. Throws InputError and BuildInterrupted. */
+  enter(source: Source): string {
+    const {commit, patch} = source;
+    this.requireGoingOn(buildOf(source));
     this.checkOut(commit);
     if (patch !== undefined && patch.length > 0) git(this.tree, ['apply', '--whitespace=nowarn'], {input: patch});
     const cwd = join(this.tree, this.checkout.prefix);
     mkdirSync(cwd, {recursive: true});
+    return cwd;
+  }
+
+  /** Returns a copy of the build, which lasts until close(). Throws InputError and BuildInterrupted. */
+  async build(source: Source, {command, built, addDriver}: BuildCommand): Promise<BuildFiles> {
+    const what = nameOf(source);
+    const cwd = this.enter(source);
     const place = `--build '${printable(command)}'`;
-    const failure = await this.run(command, cwd);
-    this.requireGoingOn(what);
+    // Standard output may be a JSON document, so the command writes to standard error.
+    const failure = await this.run('sh', ['-ec', command], {cwd}, STDERR);
+    this.requireGoingOn(buildOf(source));
     if (failure !== undefined)
       throw new InputError(
         `${place}: ${failure} for ${what}; its output is above. It runs in a new checkout, without the files that git ignores`,
@@ -82,8 +118,22 @@ export class Worktree {
     if (program === undefined)
       throw new InputError(`${place}: has not made ${built} for ${what}; name the program that it makes with --built`);
     const build = await addDriver(program, this.interruption.signal);
-    this.requireGoingOn(what);
+    this.requireGoingOn(buildOf(source));
     return copyBuild(build, join(this.folder.path, `copy-${++this.copyCount}`));
+  }
+
+  /** Runs another program, such as a test. Throws BuildInterrupted. */
+  async execute(program: string, args: readonly string[], place: Place): Promise<Executed> {
+    const what = 'the tests of the change';
+    this.requireGoingOn(what);
+    // A pipe would stay open for as long as a server lives that the program has left behind.
+    const path = join(this.scratch, 'output');
+    const file = openSync(path, 'w');
+    const failure = await this.run(program, args, place, file)
+      .catch((error: unknown) => `cannot be run: ${reasonOf(error)}`)
+      .finally(() => closeSync(file));
+    this.requireGoingOn(what);
+    return {failure, output: readFileSync(path, 'utf8')};
   }
 
   /** Ends the running command, and allows no further one. */
@@ -105,9 +155,9 @@ export class Worktree {
     this.stopSignals();
   };
 
-  private requireGoingOn(what: string): void {
-    if (this.interruptedBy !== undefined)
-      throw new BuildInterrupted(`${this.interruptedBy} has ended the build of ${what}`);
+  /** Throws BuildInterrupted. */
+  requireGoingOn(what: string): void {
+    if (this.interruptedBy !== undefined) throw new BuildInterrupted(`${this.interruptedBy} has ended ${what}`);
   }
 
   private checkOut(commit: string): void {
@@ -122,10 +172,16 @@ export class Worktree {
     this.isAdded = true;
   }
 
-  /** Returns how it has failed. Standard output may be a JSON document, so the command writes to standard error. */
-  private async run(command: string, cwd: string): Promise<string | undefined> {
+  /** Returns how it has failed. */
+  private async run(
+    program: string,
+    args: readonly string[],
+    {cwd, timeoutMs}: Place,
+    output: number,
+  ): Promise<string | undefined> {
     const env = {...withoutRepository(), PWD: cwd};
-    const child = spawn('sh', ['-ec', command], {cwd, env, stdio: ['ignore', 2, 2], detached: true});
+    const limit = timeoutMs !== undefined && ({timeout: Math.ceil(timeoutMs), killSignal: 'SIGKILL'} as const);
+    const child = spawn(program, args, {cwd, env, stdio: ['ignore', output, output], detached: true, ...limit});
     this.group = child.pid;
     const [code, signal] = await once(child, 'exit');
     this.kill('SIGKILL');

@@ -50,7 +50,8 @@ export class ReplayQueue {
   }
 
   next(secondsLeft: number, {replaySeconds = Number.POSITIVE_INFINITY}: Turns): FixTask | ReplayTask | undefined {
-    if (replaySeconds > 0 && this.toFix.length > 0) return this.toFix.shift();
+    // Whether a change fixes a bug is the first question of a review.
+    if (this.toFix.length > 0) return this.toFix.shift();
     // The replay of a regression decides the verdict, so it waits for no turn.
     const task = replaySeconds > 0 || this.toReplay[0]?.isRegression === true ? this.toReplay.shift() : undefined;
     if (task === undefined || !Number.isFinite(replaySeconds)) return task;

@@ -2,10 +2,11 @@
 // order in which they arrive.
 
 import {passesOtherwise} from '../../history/counted-findings.ts';
-import {signatureOf} from '../../history/findings/same-failure.ts';
+import {type Identity, signatureOf} from '../../history/findings/same-failure.ts';
 import {baselinePagePath} from '../../reports/baseline/baseline-page.ts';
 import {type BehaviourChange, rpcOf} from '../../reports/baseline/differential-summary.ts';
 import {sharedTexts} from '../../reports/baseline/differential-words.ts';
+import type {Fix} from '../../reports/baseline/fixes.ts';
 import type {ChangedBehaviour, ChangeSummary} from '../../reports/campaign/campaign-report.ts';
 import {nameOfChange, nameOfFinding, printedNameOf, reportedNames} from '../causes/names.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
@@ -18,6 +19,11 @@ interface Kind {
   readonly line: ResultLine;
 }
 
+interface FixedFinding {
+  readonly finding: Identity;
+  readonly scenario: string;
+}
+
 const isShorter = (a: ResultLine, b: ResultLine): boolean =>
   ((a.eventCount ?? 0) - (b.eventCount ?? 0) || (a.run < b.run ? -1 : 1)) < 0;
 
@@ -25,10 +31,13 @@ export class ChangeTally {
   private readonly counts = {executedCount: 0, identicalCount: 0, timingCount: 0};
   private readonly kinds = new Map<string, Kind>();
   private readonly ofBatches: {readonly change: BehaviourChange; readonly line: ResultLine}[] = [];
+  private readonly fixedByName = new Map<string, FixedFinding>();
 
   add(line: ResultLine): void {
     const {verdict, twin, executesChange} = line;
-    const {effect, difference} = twin ?? {};
+    const {effect, difference, fixed = []} = twin ?? {};
+    const {scenario} = keyOfLine(line);
+    for (const finding of fixed) this.fixedByName.getOrInsert(nameOfFinding(finding, scenario), {finding, scenario});
     if (line.differential !== undefined) {
       for (const change of line.differential.changes) this.ofBatches.push({change, line});
       return;
@@ -50,7 +59,7 @@ export class ChangeTally {
     if (effect !== 'behaviour' || difference === undefined) return;
     // If the model contradicts it too, it is a cause, and one line accepts both.
     const cause = line.differences?.find((one) => twin?.verdicts?.[signatureOf(one)] === 'new');
-    const name = cause === undefined ? nameOfChange(difference.kind) : nameOfFinding(cause, keyOfLine(line).scenario);
+    const name = cause === undefined ? nameOfChange(difference.kind) : nameOfFinding(cause, scenario);
     this.count(name, difference.text, line);
   }
 
@@ -58,6 +67,22 @@ export class ChangeTally {
     const before = this.kinds.get(name);
     const shortest = before === undefined || isShorter(line, before.line) ? {text, line} : before;
     this.kinds.set(name, {...shortest, runCount: (before?.runCount ?? 0) + 1});
+  }
+
+  /** The violations that only the baseline has had, one of each name. */
+  get fixed(): FixedFinding[] {
+    return [...this.fixedByName].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, one]) => one);
+  }
+
+  /** The crashes and hangs of the baseline that the differential test has seen, and no check. */
+  get endedFailures(): Fix[] {
+    const ended = this.ofBatches.map(({change}) => change).filter(({endsFailure}) => endsFailure === true);
+    const byName = new Map(
+      [...sharedTexts(ended)].map(([{kind}, title]) => [printedNameOf(nameOfChange(kind)), title]),
+    );
+    return [...byName]
+      .map(([name, title]): Fix => ({name, title, severity: 'availability'}))
+      .sort((a, b) => (a.name < b.name ? -1 : 1));
   }
 
   /** The shortest run of each kind so far, by its name. An experiment needs no page with both builds. */

@@ -6,7 +6,7 @@ import {RECORD_FILE} from '../../base/run-files.ts';
 import {EXPERIMENTS} from '../../cluster/probes/experiments/experiment-schema.ts';
 import {withCommit} from '../../explain/repeat/code-commit.ts';
 import type {Finding} from '../../history/findings/finding.ts';
-import {signatureOf} from '../../history/findings/same-failure.ts';
+import {identityOf, signatureOf} from '../../history/findings/same-failure.ts';
 import {planFileOverride} from '../../history/overrides.ts';
 import {encodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
@@ -72,8 +72,10 @@ export function runPart(scenario: string, task: ExperimentsTask, seed: number): 
     return {releases: [task.build.release], ...totals, verdict: 'ok', findings: [], cost: compareCosts(task, seed)};
   }
   if (scenario === DIFFERENTIAL) {
-    const {part, search} = runBatch(task, seed, acceptsOf(task));
-    return {...runOf(task, search), differential: {...part, comment: findingsOf(search).comment}};
+    const {part, search, fixed} = runBatch(task, seed, acceptsOf(task));
+    const run = runOf(task, search);
+    const twin = fixed.length === 0 ? run.twin : {...run.twin, fixed: fixed.map(identityOf)};
+    return {...run, twin, differential: {...part, comment: findingsOf(search).comment}};
   }
   const {summary, search} = makePart(task, seed, acceptsOf(task));
   return {...runOf(task, search), experiments: summary};

@@ -123,7 +123,8 @@ async function makeRun(job: RunJob, seconds: () => number): Promise<RunJobResult
     counts: situationCountsOf(run),
     faulted: counted && faultedFunctions(run),
     leftOut: run.leftOut,
-    differences: run.differences,
+    // The model can have the bug that the change fixes.
+    differences: twin?.fixed === undefined ? run.differences : undefined,
     warnings: run.warnings,
     programOutput: verdict === 'ok' ? undefined : run.program?.output,
     twin,

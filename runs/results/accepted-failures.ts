@@ -13,6 +13,7 @@ import {assertionOf, exactSignatureOf, type Identity, signatureOf} from '../../h
 import {isVulnerability} from '../../history/findings/severity.ts';
 import {oldAcceptedText} from '../../history/legacy/findings.ts';
 import type {RunRecord} from '../../history/run-record.ts';
+import {OWN_TESTS} from '../../reports/baseline/own-tests.ts';
 import {minorOf} from '../../server-core/release/release.ts';
 import {
   isAmong,
@@ -198,7 +199,7 @@ const isEntry = (word: string): boolean =>
   isNameOfCure(word) ||
   isPrintedNameOfCure(word) ||
   isNameOfFinding(word) ||
-  word === UNTESTED_CHANGE;
+  [UNTESTED_CHANGE, OWN_TESTS].includes(word);
 
 /** The line that a campaign prints is also one for a commit message. */
 const wordsOf = (line: string): string[] =>

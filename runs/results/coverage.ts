@@ -29,7 +29,7 @@ function functionsIn(spec: CampaignSpec): KnownFunctions | undefined {
 
 /** Undefined: nothing was measured. */
 export function coverageOf(spec: CampaignSpec, tally: Pick<Tally, 'functions' | 'called'>): Coverage | undefined {
-  const functions = tally.functions.size === 0 ? undefined : functionsIn(spec);
+  const functions = tally.functions.size + tally.called.size === 0 ? undefined : functionsIn(spec);
   if (functions === undefined) return undefined;
   const {names, measurable, inlinedInto} = functions;
   const hasRun = (name: string): boolean =>
@@ -42,9 +42,14 @@ export function coverageOf(spec: CampaignSpec, tally: Pick<Tally, 'functions' | 
   const measured = new Set(measurable);
   const {changed = [], movedCount} = spec.baseline ?? {};
   const notMeasured = changed.filter((name) => !measured.has(name));
+  // Beside changed lines, etcd's other functions differ only because they inline those.
+  const own = new Set(changedLinesIn(spec.baseline ?? {changed}).length === 0 ? [] : changed).difference(
+    new Set(spec.baseline?.ofLibraries),
+  );
+  const withoutLines = partOf(measurable.filter((name) => !own.has(name)));
   return {
     packages: [...byPackage].map(([name, all]) => ({name, ...partOf(all)})),
-    changed: changed.length === 0 ? undefined : {...partOf(measurable), notMeasured, movedCount},
+    changed: changed.length === 0 ? undefined : {...partOf(measurable), notMeasured, movedCount, withoutLines},
   };
 }
 

@@ -5,6 +5,7 @@ import {engineOf, offers} from '../../history/engine.ts';
 import {buildsIn} from '../../history/overrides.ts';
 import {COST, type CostSummary} from '../../reports/baseline/cost-summary.ts';
 import {DIFFERENTIAL} from '../../reports/baseline/differential-summary.ts';
+import {OWN_TESTS} from '../../reports/baseline/own-tests.ts';
 import type {
   CampaignReport,
   Night,
@@ -15,7 +16,6 @@ import type {
 import {counted, listed} from '../../reports/format.ts';
 import {untestedClientLine} from '../../reports/untested-client.ts';
 import {untestedUpgradesLine} from '../../reports/untested-upgrades.ts';
-import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {skippedLines} from '../all.ts';
 import {reportedCause} from '../causes/describe.ts';
 import type {Entry} from '../causes/entries.ts';
@@ -32,9 +32,9 @@ import type {CampaignSpec} from '../spec.ts';
 import {hasEarlierBuild, hasOnlyCost, isOwnBaseline, isPart, isReview, SEARCH, scenariosOf} from '../spec.ts';
 import {nightOf} from '../state/record-night.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
-import {presenceAmong} from '../trials/presence.ts';
 import {branchesOf} from './branches.ts';
 import {changedLinesOf, coverageOf, untestedApiOf} from './coverage.ts';
+import {fixesIn} from './fixes.ts';
 import {KNOWN_MARKS} from './known-marks.ts';
 import {outcomeOf} from './outcome.ts';
 import type {ReportInput} from './report-input.ts';
@@ -58,6 +58,7 @@ export function makeReport(input: ReportInput): CampaignReport {
   const reported = withDistinctTitles(entries.map((entry) => reportedCause(entry, input, context)));
   const causes = oneForEachBug(reported, (name) => bugs.get(name));
   const cost = costOf(input);
+  const fixed = fixesIn(input, entries);
   return {
     ...outcomeOf(input, entries, causes, cost),
     failOn,
@@ -67,6 +68,7 @@ export function makeReport(input: ReportInput): CampaignReport {
     baseline: baseline && {
       ...baseline.build,
       changed: baseline.changed,
+      newSettings: baseline.newSettings,
       ...(isOwnBaseline(spec) && {isSameFile: true}),
     },
     ...(baseline !== undefined &&
@@ -77,9 +79,9 @@ export function makeReport(input: ReportInput): CampaignReport {
           ...(baseline.changed.length === 0 && {isUnlocated: true}),
         },
       }),
-    fixes: found.fixes?.flatMap(([name, trials]) =>
-      presenceAmong(trials) === 'absent' ? (KNOWN_BUGS.has(name) ? `#${name}` : printedNameOf(name)) : [],
-    ),
+    ownTests: spec.ownTests,
+    fixes: fixed?.map(({name}) => name),
+    fixed,
     untriedFixCount: found.untriedFixCount,
     differential:
       scenariosOf(spec).includes(DIFFERENTIAL) && isPart(spec, DIFFERENTIAL) ? tally.differential.summary() : undefined,
@@ -261,7 +263,7 @@ function warningsOf(input: ReportInput, entries: readonly Entry[], cost: CostSum
   const likes = entries.flatMap(groupsOf).flatMap(({counts}) => counts);
   used.push(...likes.flatMap(({like}) => nameOfReason(like.finding) ?? []));
   used.push(...input.tally.change.summary(accepted).differences.map(({name}) => name));
-  used.push(UNTESTED_CHANGE, ...(cost?.differences ?? []).map(({name}) => name));
+  used.push(UNTESTED_CHANGE, OWN_TESTS, ...(cost?.differences ?? []).map(({name}) => name));
   const unused = accepted.names.filter((name) => !used.some((one) => isAmong(one, [name])));
   if (unused.length > 0 && file.spec.shard.count === 1)
     warnings.push(`The accept file lists ${listed(unused)}, which no run had.`);

@@ -5,8 +5,9 @@ import {evidenceOfAskedTests} from '../../history/asked-tests.ts';
 import {conclude, type Evidence} from '../../history/conclusion.ts';
 import type {CostSummary} from '../../reports/baseline/cost-summary.ts';
 import {isOpenWarning} from '../../reports/baseline/cost-words.ts';
+import {brokenTestsText, OWN_TESTS} from '../../reports/baseline/own-tests.ts';
 import type {CampaignReport, ReportedCause} from '../../reports/campaign/campaign-report.ts';
-import {changedBranchesIn} from '../../reports/campaign/coverage-rows.ts';
+import {changedBranchesIn, changedFunctionsIn} from '../../reports/campaign/coverage-rows.ts';
 import {isFailing, isUndecided, isViolation} from '../../reports/campaign/failing.ts';
 import {counted} from '../../reports/format.ts';
 import type {Entry} from '../causes/entries.ts';
@@ -14,7 +15,7 @@ import {UNTESTED_CHANGE} from '../causes/names.ts';
 import {isFinished} from '../output/manifest.ts';
 import {type CampaignSpec, hasOnlyCost, isReview, needsEveryScenario, SEARCH, scenariosOf} from '../spec.ts';
 import {evidenceOfClient} from './client-evidence.ts';
-import {changedLinesOf} from './coverage.ts';
+import {changedLinesOf, coverageOf} from './coverage.ts';
 import type {ReportInput} from './report-input.ts';
 
 type Judged = Pick<CampaignReport, 'outcome' | 'reason'>;
@@ -45,6 +46,8 @@ export function outcomeOf(
   const {isFound, failure} = file.selfCheck ?? {};
   if (isFound === false && failure === undefined) return {outcome: 'etcdsim-failed'};
   if (causes.some((cause) => isFailing(cause, input))) return {outcome: 'failed'};
+  const brokenTests = input.accepted.hasCause(OWN_TESTS) ? undefined : brokenTestsText(file.spec.ownTests);
+  if (brokenTests !== undefined) return {outcome: 'failed', reason: brokenTests};
   const changes = tally.change.summary(input.accepted).differences.filter(({isAccepted}) => !isAccepted);
   if (file.spec.limits.sameBehaviour === true && changes.length > 0) return {outcome: 'failed'};
   if (cost?.failsJob === true && cost.differences.some(isOpenWarning)) return {outcome: 'failed'};
@@ -112,10 +115,14 @@ function changeEvidence({file: {spec}, tally, accepted}: ReportInput): Evidence[
   // Without a changed function, every passing run counts as one that has executed the change.
   if (baseline.changed.length > 0 || baseline.isTooDifferent === true || limits.change === 'in-build') {
     const advice = `raise --time, or accept that with the line 'Etcdsim-Accept: ${UNTESTED_CHANGE}'`;
-    const {count = 0, ranCount = 0} = changedBranchesIn(changedLinesOf(spec, tally)) ?? {};
+    const parts = [
+      changedBranchesIn(changedLinesOf(spec, tally)),
+      changedFunctionsIn({coverage: coverageOf(spec, tally)}),
+    ];
+    const hasMostRun = parts.every((one) => one === undefined || 2 * one.ranCount >= one.count);
     return [
       {count: executedCount + reachedCount, lack: `${lack}, because no run has executed it`, advice},
-      {count: Number(2 * ranCount >= count), lack: 'most of your change was not tested', advice},
+      {count: Number(hasMostRun), lack: 'most of your change was not tested', advice},
     ];
   }
   const advice = 'check that --binary has the change and --baseline lacks it, or use --build';

@@ -15,6 +15,7 @@ import {planOf} from '../../scenarios/run-scenario.ts';
 import {withIntermediaryStalls} from '../../scenarios/search/change-stalls.ts';
 import {type Limit, withLoweredLimit} from '../../scenarios/search/lowered-limits.ts';
 import type {Recipe} from '../../scenarios/search/recipe.ts';
+import {aimOf} from '../baseline/change/change.ts';
 import {seedsThatReach} from '../baseline/change/rare-functions.ts';
 import type {Job} from '../jobs/job.ts';
 import {isBeginning, jobOf, type LocalFiles} from '../local-files.ts';
@@ -103,7 +104,7 @@ export class CampaignJobs {
       .filter(({plan}) => missingIntermediary(plan, engine) === undefined)
       .filter(isOwn)
       .sort((a, b) => changedCount(b) - changedCount(a));
-    const shipped = seedsThatReach(changed).map((seed): KnownPlan => ({recipe: {seed, hasOneRelease: true}}));
+    const shipped = seedsThatReach(aimOf(baseline)).map((seed): KnownPlan => ({recipe: {seed, hasOneRelease: true}}));
     this.spec = spec;
     this.local = out === undefined ? local : {...local, sharedFolder: join(out, SHARED_FOLDER)};
     this.out = out;

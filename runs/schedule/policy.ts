@@ -2,8 +2,8 @@
 // piece of work comes from the source that has had least for its share. A source that the campaign lacks, or that has
 // nothing to do, leaves its share to the others. scheduler.ts applies the rule to runs, and turnsOf() to the work for causes.
 //
-// Only what decides the verdict waits for no turn: the runs that name the cause of a failure, its first comparison, and the
-// replay of a regression.
+// Only what decides the verdict waits for no turn: the runs that name the cause of a failure, its first comparison, the
+// replay of a regression, and the known failures that a change may fix.
 import {EXPERIMENTS} from '../../cluster/probes/experiments/experiment-schema.ts';
 import {COST} from '../../reports/baseline/cost-summary.ts';
 import {DIFFERENTIAL} from '../../reports/baseline/differential-summary.ts';

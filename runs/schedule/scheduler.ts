@@ -5,6 +5,7 @@
 // which results have arrived.
 import {must} from '../../base/assert.ts';
 import {ALL_SCENARIOS} from '../../scenarios/catalog.ts';
+import {aimOf} from '../baseline/change/change.ts';
 import {changedIn, usualWorkOf} from '../baseline/change/rare-functions.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import {
@@ -67,7 +68,7 @@ export class Scheduler {
       ([name, targets]): Source => {
         const keys = targets.map(({takesTurns: _, ...key}) => key);
         const lanes = [...Map.groupBy(keys, ({scenario}) => scenario)].map(([scenario, own]) => {
-          const changed = changedIn('scenarios', scenario, spec.baseline?.changed ?? []);
+          const changed = changedIn('scenarios', scenario, aimOf(spec.baseline));
           const guess =
             name === 'experiments' && !hasChange(spec) ? WORK_OF_PLANNING : usualWorkOf('scenarios', scenario);
           return new Lane(own, {order, isDone, changed, guess});

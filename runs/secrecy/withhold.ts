@@ -8,6 +8,7 @@ import {type Finding, finding} from '../../history/findings/finding.ts';
 import {identityOf, signatureOf} from '../../history/findings/same-failure.ts';
 import {isNameOfVulnerability, isVulnerability} from '../../history/findings/severity.ts';
 import type {RunRecord} from '../../history/run-record.ts';
+import type {SameSeedResult} from '../baseline/runs/same-seed.ts';
 import {nameOfFinding} from '../causes/names.ts';
 import {fieldsOfKey, keyOfLine, type ResultLine} from '../output/result-line.ts';
 import type {AcceptedFailures} from '../results/accepted-failures.ts';
@@ -67,6 +68,12 @@ function harmlessPartOf(line: ResultLine): Omit<ResultLine, 'run'> {
     ...(differential && {differential: {...differential, comment: undefined}}),
   };
 }
+
+/** A public job does not say that a change fixes a vulnerability, because the releases still have it. */
+export const publicTwinOf = (twin: SameSeedResult, {secrecy}: Pick<CampaignSpec, 'secrecy'>): SameSeedResult =>
+  secrecy === undefined || twin.fixed === undefined
+    ? twin
+    : {...twin, fixed: twin.fixed.filter((one) => !isVulnerability(one))};
 
 /** What a public job stores in place of this line. Undefined: the line can be stored as it is. `key`: of a run that is none of the campaign's. */
 export function withheldLine(

@@ -21,6 +21,8 @@ export const knowsMarkers = (table: GoTable | undefined): boolean =>
 
 export const withoutMarkers = (text: string): string => text.replace(MARKERS, '$1');
 
+export const hasErrorEnd = (line: string): boolean => line.endsWith(ERROR_ENDS) && !line.endsWith(ESCAPE + ERROR_ENDS);
+
 /** A line has two parts if the test has printed text without a line end before a line of Go. */
 export const partsOf = (line: string): {readonly text: string; readonly isOfGo: boolean}[] =>
   line.split(BEFORE_MARKER).map((part) => ({text: withoutMarkers(part), isOfGo: part.startsWith(MARKER)}));

@@ -6,7 +6,7 @@ import {dirname, join} from 'node:path';
 const OLD = ['findRealBinaries', 'realEtcdFolder'];
 const NEW = [...OLD, 'findCurrentBinaries', 'findUnlistedBinary'];
 /** No stage can install these. */
-const OF_MACHINE = ['findShared', 'hasNamespaces'];
+const OF_MACHINE = ['findShared', 'hasNamespaces', 'hasSandbox'];
 
 /** What each stage installs; see needs_of in .ci/run. A test is in the first one that has all that it needs. */
 const STAGES: Readonly<Record<string, readonly string[]>> = {

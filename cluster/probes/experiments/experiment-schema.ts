@@ -87,7 +87,7 @@ const failedCallSchema = z.strictObject({
 });
 
 const unexpectedSchema = z.strictObject({
-  rule: z.enum(['new-outcome', 'changed-outcome', 'outcome-of-no-order']),
+  rule: z.enum(['new-outcome', 'changed-outcome', 'refusal-lifted', 'outcome-of-no-order']),
   /** The run fails if its outcome has all of these. */
   results: z.record(z.string(), z.string()),
   expectation: z.string(),

@@ -12,6 +12,7 @@ import {identitiesOf, isPlainPass, lineOf} from '../../../runs/output/result-lin
 import type {Queue, RunResult} from '../../../runs/queue.ts';
 import {NotedDecisions} from '../../../runs/results/branches.ts';
 import {CampaignJobs} from '../../../runs/schedule/campaign-jobs.ts';
+import {publicTwinOf} from '../../../runs/secrecy/withhold.ts';
 import type {RunKey} from '../../../runs/spec.ts';
 import {planOf} from '../../../scenarios/run-scenario.ts';
 import {withoutAimAtChange} from '../../../scenarios/search/change-stalls.ts';
@@ -48,6 +49,7 @@ export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, optio
     const recipe = isKept || isVaried || result.line.calls !== undefined ? job.recipe : undefined;
     const line = {
       ...result.line,
+      ...(result.line.twin && {twin: publicTwinOf(result.line.twin, spec)}),
       ...(isKept && {plan: withoutAimAtChange(planOf(run.scenario, job))}),
       ...(deepened.length > 0 && {deepened}),
       ...(isVaried && {isVaried}),

@@ -25,5 +25,7 @@ export const EXPERIMENT_RULES = {
   'new-outcome': rule('baseline-outcomes', say),
   /** With neither, so the author may have meant it. */
   'changed-outcome': rule('baseline-outcomes', say),
+  /** A caller without a valid token, or without any permission, whom the baseline has refused. */
+  'refusal-lifted': rule('baseline-outcomes', say),
   'outcome-of-no-order': rule('sequential-outcomes', say),
 };

@@ -22,6 +22,11 @@ const PLACED = z.object({sha256: z.string(), lines: z.array(LINE)});
 export const CHANGE_FIELDS = {
   /** The functions at which the search is aimed. Empty also if the builds cannot be compared. */
   changed: z.array(z.string()),
+  /** Those of them that are in dependencies, and the functions of etcd that call these. Absent: none. */
+  ofLibraries: z.array(z.string()).optional(),
+  callers: z.array(z.string()).optional(),
+  /** The flags, as `--name`, and the feature gates that the baseline lacks. Absent: none. */
+  newSettings: z.array(z.string()).optional(),
   /** How many more functions differ only in offsets. */
   movedCount: z.number().optional(),
   /** So much differs that the search is not aimed: `changed` is empty, and there is no `diff`. */
@@ -59,3 +64,6 @@ export function changedLinesIn({diff}: Change): ChangedLine[] {
   const all = [...(diff?.lines ?? []), ...(diff?.ofDriver?.lines ?? [])];
   return [...new Map(all.map((one) => [`${one.file}:${one.line}`, one])).values()];
 }
+
+/** What to look for in the tables of rare-functions.ts. */
+export const aimOf = (change: Change | undefined): string[] => [...(change?.changed ?? []), ...(change?.callers ?? [])];

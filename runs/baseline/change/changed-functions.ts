@@ -1,11 +1,13 @@
 // runs/baseline/change/changed-functions.ts: what a build of etcd has changed, compared with the build before the change.
 
 import {driverPathOf, locateBuild, supervisedOutput} from '../../../cluster/engines/binary/build-file.ts';
+import {tablesOf} from '../../../cluster/engines/binary/etcd-functions.ts';
 import type {Build} from '../../../history/overrides.ts';
 import {type ChangedFunctions, changedFunctions} from '../../../sim/linux/executable/go-diff.ts';
 import {type GoFunction, type GoTable, tableOf} from '../../../sim/linux/executable/go-table.ts';
 import type {Change} from './change.ts';
 import {intermediariesOf} from './changed-intermediaries.ts';
+import {librariesAmong} from './changed-libraries.ts';
 import {type PlacedDiff, placeDiff} from './changed-lines.ts';
 import type {FileDiff} from './source-diff.ts';
 
@@ -101,6 +103,8 @@ export function changeOf(
     driverLines.length > 0 && {ofDriver: {sha256: build.driver.sha256, lines: driverLines}};
   const change = {
     changed,
+    ...librariesAmong(changed, tablesOf(build)),
+    ...newSettingsOf(build, baseline),
     ...(first.size > 0 && rest.length > 0 ? {movedCount: rest.length} : {}),
     ...(limits.length > 0 && {largeLimits: limits}),
     ...(diff === undefined
@@ -108,6 +112,12 @@ export function changeOf(
       : {diff: {sha256: build.sha256, lines, warnings: [...warnings, ...doubts], ...ofDriver}}),
   };
   return {...change, ...(changed.length > 0 && intermediariesOf(build, change))};
+}
+
+function newSettingsOf(build: Build, baseline: Build): Pick<Change, 'newSettings'> {
+  const namesOf = ({flags = [], gates = []}: Build): string[] => [...gates, ...flags.map((name) => `--${name}`)];
+  const newSettings = namesOf(build).filter((name) => !namesOf(baseline).includes(name));
+  return newSettings.length === 0 ? {} : {newSettings};
 }
 
 /** Undefined: the build lacks the program, or its table cannot be read. */

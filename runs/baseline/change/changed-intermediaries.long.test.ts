@@ -6,7 +6,7 @@ import {changeOf, compareBuilds} from './changed-functions.ts';
 const build = await findBuildWithDriver('3.7.5');
 const older = await findBuildWithDriver('3.6.18');
 
-const changeIn = (...edited) => changeOf({build}, {kind: 'compared', edited, moved: []});
+const changeIn = (...edited) => changeOf({build, baseline: build}, {kind: 'compared', edited, moved: []});
 
 describe.skipIf(build === undefined || older === undefined)('a change of the client or a proxy', () => {
   test.each([
@@ -31,5 +31,19 @@ describe.skipIf(build === undefined || older === undefined)('a change of the cli
   test('is found if only the drivers differ', () => {
     expect(compareBuilds(build, build)).toEqual({kind: 'same-file'});
     expect(compareBuilds(build, {...build, driver: older.driver}).edited).toContain('client.(*kv).GetStream');
+  });
+});
+
+describe.skipIf(build === undefined)('a change', () => {
+  test('of a dependency is aimed at through the functions of etcd that call it', () => {
+    const {ofLibraries, callers} = changeIn('runtime.annotateContext', 'lease.(*lessor).Grant');
+    expect(ofLibraries).toEqual(['runtime.annotateContext']);
+    expect(new Set(callers.map((name) => name.split('.')[0]))).toEqual(new Set(['gw']));
+  });
+
+  test('names the gates and flags that it adds', () => {
+    const baseline = {...build, gates: build.gates.slice(1), flags: build.flags.filter((name) => name !== 'name')};
+    const {newSettings} = changeOf({build, baseline}, {kind: 'compared', edited: [], moved: []});
+    expect(newSettings).toEqual([build.gates[0], '--name']);
   });
 });

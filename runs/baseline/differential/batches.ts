@@ -6,19 +6,22 @@ import {gatewayRoutesOf} from '../../../cluster/engines/binary/api-schema.ts';
 import {locateBuild, locateDriver, sha256Of, supervisedOutput} from '../../../cluster/engines/binary/build-file.ts';
 import {isOutsideMembers} from '../../../cluster/engines/binary/outside-members.ts';
 import {minorBefore} from '../../../scenarios/search/space/procedures.ts';
-import {flagsInHelp} from '../../../scenarios/search/space/settings.ts';
+import {flagsInHelp, nameOfSetting, optionsOf} from '../../../scenarios/search/space/settings.ts';
 import {changedFunctions} from '../../../sim/linux/executable/go-diff.ts';
 import {tableOf} from '../../../sim/linux/executable/go-table.ts';
+import {nameOfLine} from '../../../sim/linux/traps/stall-places.ts';
+import {aimOf} from '../change/change.ts';
 import type {Action} from '../experiments/actions/action.ts';
 import {Catalog} from '../experiments/actions/catalog.ts';
 import {ONE, THREE} from '../experiments/draft.ts';
 import {OTHER_BINARIES, type Side, type Subject} from '../experiments/task.ts';
 import {nearestFirst} from './nearest-first.ts';
-import type {Script} from './script.ts';
+import type {Execution, Script} from './script.ts';
 import {CHANNELS} from './server-start.ts';
 import type {Groups} from './setting-groups.ts';
 import {scriptOfHelp, scriptOfTool, type Tool} from './tables/commands.ts';
 import {scriptsOfFaults, scriptsOfProcedures, scriptsOfRecoveries, scriptsOfSetting} from './tables/events.ts';
+import {scriptsOfMixedCluster, scriptsOfMixtures, scriptsOfNewOption} from './tables/of-change.ts';
 import {
   allForms,
   allPairs,
@@ -40,6 +43,8 @@ export interface Earlier {
   /** The requests that execute the change in a plain cluster. */
   reachingRequests(): Action[];
   reachingKindsOfCallers(): Set<string>;
+  /** The actions of such batches on one member that execute the change. */
+  executionsOf(topics: readonly Batch['topic'][]): Execution[];
   /** A script for each call on a file below a changed function. */
   failedCalls(): Script[];
   groups(): Groups;
@@ -47,7 +52,16 @@ export interface Earlier {
 
 export interface Batch {
   /** The row of the manual's table. */
-  readonly topic: 'requests' | 'callers' | 'faults' | 'states' | 'settings' | 'versions' | 'tools' | 'errors';
+  readonly topic:
+    | 'requests'
+    | 'callers'
+    | 'faults'
+    | 'states'
+    | 'settings'
+    | 'versions'
+    | 'tools'
+    | 'errors'
+    | 'change';
   /** What a report calls it if it is left out. */
   readonly title: string;
   /** The topics from whose results it makes its scripts. */
@@ -56,6 +70,10 @@ export interface Batch {
   readonly hasPeers?: boolean;
   /** The search for holds takes its actions from such batches. */
   readonly plansHolds?: boolean;
+  /** Its scripts execute the change, whatever that is, so it comes as soon as it can. */
+  readonly isAimed?: boolean;
+  /** It repeats the actions of others, so only what the checks find there is new. */
+  readonly isJudged?: boolean;
   /** The probe cannot see whether it executes the change, because that is in a tool. */
   readonly hasChangedTool?: () => boolean;
   /**
@@ -216,6 +234,41 @@ function clientBatch({build}: Side, baseline: Side): Batch {
   return {topic: 'tools', title: 'clientv3', hasChangedTool, scripts};
 }
 
+/** `canMix`: members of both builds can be in one cluster. */
+function changeBatches({build, change}: Subject, catalog: Catalog, canMix: boolean): Batch[] {
+  const {changed = [], diff, newSettings = []} = change ?? {};
+  if (changed.length === 0) return [];
+  const common = {topic: 'change', isAimed: true, needs: ['requests']} as const;
+  const lines = diff?.lines.map(nameOfLine) ?? [];
+  const mixtures = ({executionsOf}: Earlier): Script[] => {
+    const executions = executionsOf(['requests']);
+    const reached = new Set(executions.flatMap(({names}) => names));
+    return scriptsOfMixtures(executions, lines.length > 0 && lines.every((line) => reached.has(line)));
+  };
+  const options = (newSettings.length === 0 ? [] : optionsOf(build.build, new Set())).filter(({of, name}) =>
+    newSettings.includes(of === 'flag' ? `--${name}` : name),
+  );
+  const mixed: Batch = {
+    ...common,
+    title: 'old and new members together',
+    hasPeers: true,
+    isJudged: true,
+    scripts: ({executionsOf}) => scriptsOfMixedCluster(executionsOf(['requests'])),
+  };
+  return [
+    {...common, title: 'requests with mixed fields', compares: 'own', scripts: mixtures},
+    ...options.map(
+      (option): Batch => ({
+        ...common,
+        title: `requests with ${nameOfSetting([option])}`,
+        plansHolds: true,
+        scripts: ({executionsOf}) => scriptsOfNewOption(option, executionsOf(['requests', 'faults']), catalog),
+      }),
+    ),
+    ...(canMix && change?.sparesMembers !== true ? [mixed] : []),
+  ];
+}
+
 /** Throws InputError. */
 export function batchesOf(subject: Subject): Batches {
   const {build, baseline = build, others = {}} = subject;
@@ -248,6 +301,7 @@ export function batchesOf(subject: Subject): Batches {
       }),
     ),
     ...toolBatches(subject, tools),
+    ...changeBatches(subject, catalog, isOneMinor),
   ];
   all.sort((a, b) => Number(a.hasPeers === true) - Number(b.hasPeers === true));
   all.push(
@@ -264,5 +318,5 @@ export function batchesOf(subject: Subject): Batches {
       .filter((name) => others[name] === undefined)
       .map((name) => `the ${name}`),
   ];
-  return {all: nearestFirst(all, subject.change?.changed ?? []), lacks};
+  return {all: nearestFirst(all, aimOf(subject.change)), lacks};
 }

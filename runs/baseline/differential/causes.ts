@@ -32,6 +32,9 @@ const DECISIVE: readonly Source[] = ['exit', 'response', 'stored'];
 
 const EMPTY: Script = {site: ONE, actions: []};
 
+export const isDecisive = ({differences}: Suspect): boolean =>
+  differences.some(({source}) => DECISIVE.includes(source));
+
 const canFailJob = ({script, differences}: Suspect): boolean =>
   differences.some(draftOf(script).failsOnlyByCrash === true ? isNewCrash : ({source}) => DECISIVE.includes(source));
 
@@ -131,7 +134,7 @@ export class CauseFinder {
   }
 
   private keep(script: Script, differences: readonly Difference[]): void {
-    const isOne = differences.some(({source}) => DECISIVE.includes(source));
+    const isOne = isDecisive({script, differences});
     // A message and its fields are one sort, and so are the names and the values of metrics.
     const sortOf = ({source}: Difference): string =>
       isOne ? '' : source.replace(/ (field|name)$/, '').replace('gauge', 'metric');

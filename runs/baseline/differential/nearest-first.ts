@@ -7,6 +7,7 @@ export interface Ordered {
   /** The topics from whose results it makes its scripts. */
   readonly needs?: readonly string[];
   readonly plansHolds?: boolean;
+  readonly isAimed?: boolean;
   readonly hasChangedTool?: () => boolean;
 }
 
@@ -28,7 +29,7 @@ export function nearestFirst<Batch extends Ordered>(all: readonly Batch[], chang
     const name = nameOfBatch(batch, all);
     // etcdutl contains much of the server, so a changed tool says something only if the server has not changed.
     const isChangedTool = changed.length === 0 && batch.hasChangedTool?.() === true;
-    const functions = isChangedTool ? [name] : changedIn('batches', name, changed);
+    const functions = isChangedTool || batch.isAimed === true ? [name] : changedIn('batches', name, changed);
     return {batch, functions, work: usualWorkOf('batches', name)};
   });
   const left = new Set(rows);

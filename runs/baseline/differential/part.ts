@@ -7,9 +7,10 @@ import {type Lab, labsOf} from '../experiments/lab.ts';
 import {PartSearch} from '../experiments/part-search.ts';
 import type {ExperimentsTask} from '../experiments/task.ts';
 import type {Batch} from './batches.ts';
-import {type Cause, CauseFinder, type Compare, type Suspect} from './causes.ts';
+import {type Cause, CauseFinder, type Compare, isDecisive, type Suspect} from './causes.ts';
 import {isLine} from './change-probe.ts';
 import {type Difference, differencesOf} from './differences.ts';
+import {endsFailure, fixedBy} from './fixes.ts';
 import {runScripts, type ScriptRun} from './run-scripts.ts';
 import {actionsByMove, allActionsOf, draftOf, type Script} from './script.ts';
 import {FIRST_SEED, type Round, type Stage, stageOf} from './stage.ts';
@@ -19,6 +20,8 @@ export interface BatchResult {
   readonly part: DifferentialPart;
   /** It has judged the causes that can fail the job. */
   readonly search: PartSearch;
+  /** The violations that only the baseline has. */
+  readonly fixed: readonly Finding[];
 }
 
 const namesIn = ({reached, reachedOtherwise}: ScriptRun): string[] => [...reachedOtherwise, ...reached.flat()];
@@ -63,7 +66,7 @@ function compareBatch(
   stage: Stage,
   batch: Batch,
   search: PartSearch,
-): Omit<DifferentialPart, 'index' | 'titles' | 'beforeCostsCount' | 'lacks'> {
+): Omit<DifferentialPart, 'index' | 'titles' | 'beforeCostsCount' | 'lacks'> & Pick<BatchResult, 'fixed'> {
   const {probe, labs} = stage;
   const baseline = must(labs.baseline, 'the differential test has a baseline');
   const rounds = stage.runOnBuild(batch);
@@ -82,14 +85,22 @@ function compareBatch(
     return scripts.map((script, at) => differencesOf(script, own[at] as ScriptRun, others[at] as ScriptRun));
   };
   const finder = new CauseFinder(compare, stage.known);
-  finder.examine(suspects);
-  search.judgeDrafts(finder.scriptsToJudge(suspects).map(draftOf));
+  finder.examine(batch.isJudged === true ? [] : suspects);
+  const decisive = new Set(finder.causes.filter(isDecisive).map(({script}) => script));
+  const fixes = new Map([...decisive].map((script) => [script, fixedBy(script, labs.build, baseline)]));
+  const isFix = (script: Script): boolean => (fixes.get(script)?.length ?? 0) > 0;
+  const toJudge = batch.isJudged === true ? suspects.map(({script}) => script) : finder.scriptsToJudge(suspects);
+  search.judgeDrafts(toJudge.filter((script) => !isFix(script)).map(draftOf));
   const runs = rounds.flatMap((round) => round.runs);
   return {
     actionCount: actionCountOf(rounds[0]?.scripts ?? []),
     comparedCount: actionCountOf(repeated[0]?.compared ?? []),
     executed: [...new Set([...runs.flatMap(namesIn), ...(hasChangedTool ? [batch.title] : [])])],
-    changes: finder.causes.map((cause) => changeOf(cause, lineOf(cause, lastRuns.get(cause.script)))),
+    changes: finder.causes.map((cause) => ({
+      ...changeOf(cause, lineOf(cause, lastRuns.get(cause.script))),
+      ...(endsFailure(cause.difference) && !isFix(cause.script) && {endsFailure: true}),
+    })),
+    fixed: [...fixes.values()].flat(),
     unexaminedCount: finder.unexaminedCount,
     obstacles: [...new Set(runs.flatMap(({obstacle}) => obstacle ?? []))],
   };
@@ -103,11 +114,12 @@ export function runBatch(task: ExperimentsTask, seed: number, isAccepted: (findi
   const search = new PartSearch({...labsOf(task), seed, isAccepted, places: new Map()});
   const batch = all[index];
   const nothing = {actionCount: 0, comparedCount: 0, executed: [], changes: [], unexaminedCount: 0, obstacles: []};
-  const result = batch === undefined ? nothing : compareBatch(stage, batch, search);
+  const {fixed, ...result} = batch === undefined ? {...nothing, fixed: []} : compareBatch(stage, batch, search);
   const titles = all.map(({title}) => title);
   const beforeCostsCount = all.findLastIndex(({topic}) => topic === 'states') + 1;
   return {
     part: {index, titles, beforeCostsCount, lacks, ...result},
     search,
+    fixed,
   };
 }

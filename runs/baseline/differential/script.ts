@@ -2,7 +2,7 @@
 import {disturbs, type FailedCall, isUnseen, type Move} from '../../../cluster/probes/experiments/experiment-schema.ts';
 import {HEAL, SETTLE} from '../../../scenarios/search/space/moves.ts';
 import type {Action} from '../experiments/actions/action.ts';
-import type {Draft} from '../experiments/draft.ts';
+import type {Draft, Site} from '../experiments/draft.ts';
 import {type ServerStart, startOfServer} from './server-start.ts';
 
 export interface Script extends Pick<Draft, 'site' | 'looks'> {
@@ -14,6 +14,14 @@ export interface Script extends Pick<Draft, 'site' | 'looks'> {
   readonly actions: readonly Action[];
   /** `move` counts within the last action. */
   readonly failedCall?: FailedCall | undefined;
+}
+
+/** An action that has executed changed code. */
+export interface Execution {
+  readonly site: Site;
+  readonly action: Action;
+  /** Changed lines as `file.go:12`, and changed functions. */
+  readonly names: readonly string[];
 }
 
 export const allActionsOf = ({setup = [], server, actions}: Script): Action[] => [

@@ -7,25 +7,17 @@ import {must} from '../../../base/assert.ts';
 import {writeText} from '../../../base/host/files.ts';
 import {fingerprintOf} from '../../../base/host/fingerprint.ts';
 import type {Action} from '../experiments/actions/action.ts';
-import {isEvent, type Site} from '../experiments/draft.ts';
+import {isEvent} from '../experiments/draft.ts';
 import {type Labs, labsOf} from '../experiments/lab.ts';
 import type {ExperimentsTask, Subject} from '../experiments/task.ts';
 import {type Batch, type Batches, batchesOf, type Earlier} from './batches.ts';
 import {ChangeProbe} from './change-probe.ts';
 import {runScripts, type ScriptRun} from './run-scripts.ts';
-import {actionsByMove, type Script} from './script.ts';
+import {actionsByMove, type Execution, type Script} from './script.ts';
 import {START_OF_SERVER} from './server-start.ts';
 import {type Groups, groupsOf} from './setting-groups.ts';
 import {allForms, allPairs} from './tables/requests.ts';
 import {halvesOf} from './tables/starts.ts';
-
-/** An action that has executed changed code. */
-export interface Execution {
-  readonly site: Site;
-  readonly action: Action;
-  /** Changed lines as `file.go:12`, and changed functions. */
-  readonly names: readonly string[];
-}
 
 /** Scripts that were run in one call. The baseline must get the same list, so that its clusters have the same history. */
 export interface Round {
@@ -103,6 +95,9 @@ export class Stage implements Earlier {
     const names = new Set(this.executions(({topic}) => topic === 'requests').map(({action}) => action.name));
     return [...allForms(), ...allPairs()].filter(({name}) => names.has(name));
   };
+
+  executionsOf = (topics: readonly Batch['topic'][]): Execution[] =>
+    this.executions(({topic, hasPeers}) => topics.includes(topic) && hasPeers !== true);
 
   reachingKindsOfCallers = (): Set<string> =>
     new Set(this.executions(({topic}) => topic === 'callers').map(({action}) => action.kind));

@@ -7,9 +7,11 @@ import {RECOVERY} from '../../../cluster/probes/experiments/trial.ts';
 import {masked} from '../../../history/findings/masked.ts';
 import {show} from '../../../history/findings/rules/audit.ts';
 import {signatureOf} from '../../../history/findings/same-failure.ts';
+import {REFUSAL} from '../../../history/findings/severity.ts';
 import {capitalized} from '../../../reports/baseline/differential-words.ts';
 import {counted, listed} from '../../../reports/format.ts';
 import {nameOfSetting} from '../../../scenarios/search/space/settings.ts';
+import type {Caller} from './actions/action.ts';
 import {experimentOf, hasFaults, heldMoveOf} from './draft.ts';
 import type {Confirmed} from './judge.ts';
 import {nearestOf, PROBLEM} from './novelty.ts';
@@ -120,6 +122,24 @@ function kindOfMove(name: string, moves: readonly Move[]): string {
   return call !== undefined && 'rpc' in call ? call.rpc : name.replace(/^stream \d+ of /, '');
 }
 
+/** alice and bob have some rights, so only a check can say whether the baseline was right to refuse them. */
+const WITHOUT_RIGHTS: readonly Caller[] = ['nobody', 'dave', 'forged'];
+
+function liftsRefusal({draft: {actions, moves}, novelty, others}: Omit<Confirmed, 'seed'>): boolean {
+  const hasExpired = actions.some(({expiresTokens}) => expiresTokens === true);
+  const refused = actions.filter(({caller}) => caller !== undefined && (hasExpired || WITHOUT_RIGHTS.includes(caller)));
+  const names = refused
+    .flatMap((action) => action.moves)
+    .filter((move) => moves.includes(move))
+    .map(({name}) => name);
+  return names.some((name) => {
+    const before = others.flatMap((outcome) => outcome[name] ?? []);
+    const succeeds =
+      name in novelty && endOf(parsed(novelty[name])) === 'success' && !REFUSAL.test(novelty[name] ?? '');
+    return succeeds && before.length > 0 && before.every((text) => REFUSAL.test(text));
+  });
+}
+
 export function unexpectedOf(confirmed: Omit<Confirmed, 'seed'>, hasBaseline: boolean): Unexpected {
   const {draft, result, novelty, others, baselineLineCount} = confirmed;
   const names = Object.keys(novelty);
@@ -145,10 +165,11 @@ export function unexpectedOf(confirmed: Omit<Confirmed, 'seed'>, hasBaseline: bo
         : `, in either order${holds}`;
   const isQuiet = draft.hold === undefined && !hasFaults(draft);
   const hangsOrCrashes = Object.values(novelty).some((text) => text.includes(HANGS) || isCrashText(text));
+  const otherwise = isQuiet && !hangsOrCrashes ? 'changed-outcome' : 'new-outcome';
   const held = draft.hold && result.stack?.[0]?.name;
   const detail = `${held === undefined ? '' : kind} ${end}`.trim();
   return {
-    rule: hasBaseline ? (isQuiet && !hangsOrCrashes ? 'changed-outcome' : 'new-outcome') : 'outcome-of-no-order',
+    rule: hasBaseline ? (liftsRefusal(confirmed) ? 'refusal-lifted' : otherwise) : 'outcome-of-no-order',
     results: problem === undefined ? {...novelty} : {},
     expectation: held ?? kind,
     ...(problem === undefined && detail !== '' && {detail}),

@@ -22,6 +22,7 @@ import {isCasePlan} from '../../../library/journal/record.ts';
 import type {BaselineComparison} from '../../../reports/campaign/campaign-report.ts';
 import {type Plan, parseRecordedPlan} from '../../../scenarios/plan/plan.ts';
 import {validPlan} from '../../../scenarios/plan/valid-plan.ts';
+import {stallWithoutCounterpart} from './corresponding-stalls.ts';
 import {differenceOf, differenceText, partingOf} from './first-difference.ts';
 import {type Pair as RunPair, timeOf, verdictOfPair, viewsOf, wholeRun} from './judge-pair.ts';
 import {type Baseline, PairedRuns} from './paired-runs.ts';
@@ -125,6 +126,9 @@ function futuresOf(like: Finding, runs: PairedRuns, fromUs: number): () => Promi
         return 'the processes of the baseline could not be examined';
       if (!hasResult) return `runs of the baseline have no result: ${before.findings[0]?.message}`;
       const {record} = wholeRun(await runs.onBuild({future}));
+      const lacked = stallWithoutCounterpart(record.timeline, before.timeline);
+      if (lacked !== undefined && ending !== 'fails')
+        return `the stall at ${lacked} has no counterpart on the baseline`;
       return {fails: findingLike(like, record) !== undefined, baselineFails: ending === 'fails'};
     } catch (error) {
       if (error instanceof InputError) return error.message;

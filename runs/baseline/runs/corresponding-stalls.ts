@@ -79,3 +79,17 @@ export function withCorrespondingStalls(
   );
   return {...plan, faults: [...faults, ...forLackedLocks(timeline, builds, isOfDriver)]};
 }
+
+/**
+ * The timelines are of one plan on both builds. Returns a line at which a process of the build has stalled, while that process of
+ * the baseline has stalled at no line. Any old race that needs a stall would then look new.
+ */
+export function stallWithoutCounterpart(
+  own: readonly TimelineEvent[],
+  baseline: readonly TimelineEvent[],
+): string | undefined {
+  const atLines = (timeline: readonly TimelineEvent[]) =>
+    notesAbout(timeline, 'stalls').filter(({about}) => about.at === 'lines');
+  const stalled = new Set(atLines(baseline).map(({member}) => member));
+  return atLines(own).find(({member}) => !stalled.has(member))?.about.places[0]?.name;
+}

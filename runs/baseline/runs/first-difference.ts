@@ -96,6 +96,16 @@ const NO_RESPONSE = 'no response';
 
 export const lacksResponse = ({got, expected}: Mismatch): boolean => [got, expected].includes(show(NO_RESPONSE));
 
+/** etcd makes the ids of leases and members from its clock and a counter. */
+const ID_FIELD = /(?:^|\.)(?:id|ID|lease|member_?[iI]d|leader)$/;
+const SOME_ID = /^"?0*[1-9a-f][\da-f]*"?$/;
+
+/** Has one build only another id than the other, or another revision in a header that is read at any moment? */
+export function isOfTiming({kind, field, got, expected}: PairDifference): boolean {
+  if (/(?:^|\.)header\.revision$/.test(field)) return !kind.startsWith('KV/');
+  return ID_FIELD.test(field) && SOME_ID.test(got) && SOME_ID.test(expected);
+}
+
 export function mismatchOf(own: Received | undefined, other: Received | undefined): Mismatch | undefined {
   const [got, expected] = [own, other].map((one) => (one === undefined ? {outcome: NO_RESPONSE} : resultOf(one)));
   if (got?.outcome !== expected?.outcome) return mismatch('the result', got?.outcome, expected?.outcome);

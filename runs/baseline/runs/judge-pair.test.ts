@@ -2,8 +2,9 @@
 import {expect, test} from 'vitest';
 import {RunView} from '../../../cluster/evidence/specification/run-view.ts';
 import {NR} from '../../../sim/linux/processors/processors.ts';
-import {differenceOf, differencesOf, differenceText, partingOf} from './first-difference.ts';
-import {effectOf, verdictOfPair} from './judge-pair.ts';
+import {stallWithoutCounterpart} from './corresponding-stalls.ts';
+import {differenceOf, differencesOf, differenceText, isOfTiming, partingOf} from './first-difference.ts';
+import {effectOf, fixedIn, verdictOfPair} from './judge-pair.ts';
 
 /** A member answers each call 100 µs later. `writes`: when it sends something to a peer. */
 function view(calls, writes = []) {
@@ -135,4 +136,30 @@ test.each([
   const baseline = run(view(right));
   const pair = [run(view(right), [leak]), {...baseline, record: {...baseline.record, leftOut}}];
   expect(verdictOfPair(leak, pair)).toBe(verdict);
+});
+
+test.each([
+  ['in step', run(view(right)), [STALE]],
+  ['after they have parted', run(view(right, [1_500_000])), []],
+  ['that the build has too', run(view(wrong), [STALE]), []],
+])('a violation of the baseline %s', (_why, own, fixed) => {
+  expect(fixedIn([own, run(view(wrong), [STALE])])).toEqual(fixed);
+});
+
+test.each([
+  ['Lease/LeaseGrant id', 'id', '"694d71ddacfda227"', '"694d71ddacfda228"', true],
+  ['Cluster/MemberAdd member.id', 'member.id', '"8e9e05c52164694d"', '"91bc3c398fb3c146"', true],
+  ['Lease/LeaseGrant header.revision', 'header.revision', '5', '6', true],
+  ['KV/Range header.revision', 'header.revision', '5', '6', false],
+  ['KV/Range kvs.lease', 'kvs[0].lease', '"0000000000000000"', '"694d71ddacfda228"', false],
+])('%s: %s of %s and %s is only timing: %s', (kind, field, got, expected, isTiming) => {
+  expect(isOfTiming({kind, field, got, expected})).toBe(isTiming);
+});
+
+test('a process that stalls at a line on the build must do so on the baseline', () => {
+  const atLine = (member) => [{...stall[0], member, about: {...about, at: 'lines', places: [{name: 'kv.go:7'}]}}];
+  const lacked = [[], atLine('m1'), atLine('grpc-proxy')].map((other) =>
+    stallWithoutCounterpart(atLine('grpc-proxy'), other),
+  );
+  expect(lacked).toEqual(['kv.go:7', 'kv.go:7', undefined]);
 });

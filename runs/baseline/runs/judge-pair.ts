@@ -5,7 +5,7 @@ import {must} from '../../../base/assert.ts';
 import type {RunView} from '../../../cluster/evidence/specification/run-view.ts';
 import {isRace, racingFunctionsOf} from '../../../history/findings/data-race.ts';
 import type {Finding} from '../../../history/findings/finding.ts';
-import {isIndependentViolation} from '../../../history/findings/independent.ts';
+import {isDifference, isIndependentViolation} from '../../../history/findings/independent.ts';
 import {outlineOf, signatureOf} from '../../../history/findings/same-failure.ts';
 import {isUnexamined} from '../../../history/left-out.ts';
 import {notesAbout} from '../../../history/notes.ts';
@@ -15,6 +15,7 @@ import {
   differenceOf,
   differencesOf,
   isOfDatabase,
+  isOfTiming,
   isSameForClients,
   lacksResponse,
   type PairDifference,
@@ -109,6 +110,19 @@ export function verdictOfPair(finding: Finding, pair: Pair): 'old' | 'new' | und
   return isInStep && hasResult && stallsOf(record, foundUs) === stallsOf(other, foundUs) ? 'new' : undefined;
 }
 
+/** The violations of `baseline` that `own` lacks. A difference from the model breaks no promise. */
+export const violationsOnlyIn = (baseline: readonly Finding[], own: readonly Finding[]): Finding[] =>
+  baseline.filter(
+    (one) =>
+      one.kind === 'violation' && !isDifference(one) && !own.some((other) => signatureOf(other) === signatureOf(one)),
+  );
+
+/** The promises that the baseline has broken while it was in step with the build, which has kept them. */
+export const fixedIn = ([own, baseline]: Pair): Finding[] =>
+  violationsOnlyIn(baseline.record.findings, own.record.findings).filter(
+    (one) => verdictOfPair(one, [baseline, own]) === 'new',
+  );
+
 /** What a change does to a run that passes. */
 export interface Effect {
   readonly kind: 'identical' | 'timing' | 'behaviour';
@@ -133,7 +147,7 @@ export async function effectOf(pair: Pair, runs: PairedRuns): Promise<Effect> {
   const storedAtUs = difference === undefined && parting?.isAtDatabase ? parting.atUs + COMMIT_US : undefined;
   if (storedAtUs !== undefined) difference = differenceOf(await viewsWith({storedAtUs, untilUs: storedAtUs + 1}));
   // A fault or the client's timeout cuts off a response that is only late. Experiments find a request that hangs.
-  if (difference === undefined || lacksResponse(difference)) return {kind: 'timing'};
+  if (difference === undefined || lacksResponse(difference) || isOfTiming(difference)) return {kind: 'timing'};
   const {kind, sinceUs, atUs} = difference;
   const fromUs = Math.max(0, Math.min(sinceUs, parting?.atUs ?? sinceUs) - 1);
   // A database is read again at the same time, whatever made the first run read it.

@@ -6,11 +6,12 @@ import {InputError} from '../../../base/input-error.ts';
 import {passesOtherwise} from '../../../history/counted-findings.ts';
 import {hasFailedAtStart} from '../../../history/failed-start.ts';
 import {isIndependentViolation} from '../../../history/findings/independent.ts';
-import {signatureOf} from '../../../history/findings/same-failure.ts';
+import {type Identity, identityOf, signatureOf} from '../../../history/findings/same-failure.ts';
 import {differenceOf, differenceText, partingOf} from './first-difference.ts';
 import {
   type Effect,
   effectOf,
+  fixedIn,
   type Pair,
   problemsOf,
   timeOf,
@@ -37,6 +38,8 @@ export interface SameSeedResult {
   readonly partedUs?: number;
   /** The run has no verdict, and the baseline has each finding that prevents one. */
   readonly isAlsoUnknown?: boolean;
+  /** The violations that only the baseline has. */
+  readonly fixed?: readonly Identity[];
   /** Of a run without a violation, apart from independent ones. */
   readonly effect?: Effect['kind'];
   /** The first result that differs: its kind, such as `KV/Range kvs.lease`, a sentence, and its time. */
@@ -61,10 +64,14 @@ export async function onBaselineToo(
     const runs = new PairedRuns(record, choice);
     const pair: Pair = [own, wholeRun(await runs.onBaseline())];
     if (pair.every((run) => hasFailedAtStart(run.record))) return 'both-fail-at-start';
+    const fixed = showsEffect && executesChange ? fixedIn(pair).map(identityOf) : [];
+    // What else differs follows from the fix.
+    if (fixed.length > 0 && record.verdict === 'ok') return {fixed};
     const effect = showsEffect && passesOtherwise(record) ? await effectOf(pair, runs) : undefined;
     const difference = effect === undefined ? differenceOf(viewsOf(pair)) : effect.difference;
     return {
       ...(problems.length > 0 && verdictsOf(pair)),
+      ...(fixed.length > 0 && {fixed}),
       ...(isUnknown && sharesFindings(pair) && {isAlsoUnknown: true}),
       ...(effect !== undefined && {effect: effect.kind}),
       ...(difference !== undefined && {

@@ -80,6 +80,7 @@ export const OTHER_COMMANDS: Readonly<Record<string, Readonly<Record<string, Tre
   },
   'docs/pull-requests.md': {
     'etcdsim pull-request': notExecuted('it builds etcd twice; cli/pull-request/pull-request.long.test.ts tests it'),
+    'git fetch origin': notExecuted("it needs etcd's repository"),
     'etcdsim logs': notExecuted(OF_PULL_REQUEST),
   },
   'docs/campaigns.md': {

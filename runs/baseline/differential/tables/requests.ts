@@ -180,7 +180,14 @@ export function scriptsOfTokens(): Script[] {
   );
   // etcd looks for expired simple tokens once in a second.
   const wait = pause((TOKEN_SECONDS + 2) * SECOND_US);
-  const expiry: Action = {name: 'the expiry of the tokens', kind: 'time', subjects: ['users'], moves: [wait], rank: 0};
+  const expiry: Action = {
+    name: 'the expiry of the tokens',
+    kind: 'time',
+    subjects: ['users'],
+    moves: [wait],
+    rank: 0,
+    expiresTokens: true,
+  };
   const by = (...callers: Caller[]): Action[] =>
     chained(
       callers.flatMap((caller) => usual.map((action) => asCaller(action, caller))),

@@ -133,7 +133,7 @@ export const STATES: readonly State[] = [
   },
 ];
 
-const NEW_LOGINS: Action = setup(
+export const NEW_LOGINS: Action = setup(
   'new logins',
   [{...requests('the new logins', LOGIN_OF_ROOT, ...LOGINS), member: 'm1'}, SETTLE],
   {

@@ -7,6 +7,7 @@ import {experimentOf} from '../../experiments/draft.ts';
 import {allActionsOf, draftOf} from '../script.ts';
 import {CHANNELS, startOfServer} from '../server-start.ts';
 import {subcommandsOf} from '../tool-help.ts';
+import {scriptsOfMixedCluster, scriptsOfMixtures} from './of-change.ts';
 import {allForms, allPairs, bySubject, scriptsOfCallers, scriptsOfEach, scriptsOfTokens} from './requests.ts';
 import {scriptsOfRoutes} from './routes.ts';
 import {groupsOfFlags} from './starts.ts';
@@ -53,12 +54,37 @@ test('a request that executes the change meets each state with each pair of its 
   }
 });
 
+const executionsOf = (...kinds) =>
+  kinds.map((kind) => ({action: allForms().find((one) => one.kind === kind), names: ['kv.go:1']}));
+
+test('while a changed line has not run, the requests that come near it get several other fields at once', () => {
+  const actions = scriptsOfMixtures(executionsOf('KV/Range'), false).flatMap((script) => script.actions);
+  const isDeep = ({request}) => request.keys_only && request.limit > 0 && request.sort_order === 'DESCEND';
+  expect([new Set(actions.map(({kind}) => kind)), actions.flatMap(callsOf).some(isDeep)]).toEqual([
+    new Set(['KV/Range']),
+    true,
+  ]);
+  expect(scriptsOfMixtures(executionsOf('KV/Range'), true)).toEqual([]);
+});
+
+test('an old and a new member each get the requests that execute the change, also with users', () => {
+  const scripts = scriptsOfMixedCluster(executionsOf('Auth/UserAdd'));
+  const own = scripts.filter(({actions}) => actions.some(({kind}) => kind === 'Auth/UserAdd'));
+  const replaced = ({setup}) =>
+    setup[0].moves.filter(({step}) => step?.kind === 'replace-binary').map(({step}) => step.member);
+  expect(own.map((script) => [script.site.firstBinary, script.site.member, replaced(script)])).toEqual([
+    ['baseline', 'm2', ['m2']],
+    ['baseline', 'm1', ['m2']],
+  ]);
+});
+
 test('the actions of a script have different names, and a plan can have it', () => {
   const scripts = [
     ...scriptsOfEach([...allForms(), ...allPairs()]),
     ...ofCallers,
     ...scriptsOfTokens(),
     ...scriptsOfRoutes(),
+    ...scriptsOfMixtures(executionsOf('KV/Txn', 'Watch/Watch create_request'), false),
   ];
   for (const script of scripts)
     expect(new Set(allActionsOf(script).map(({name}) => name)).size).toBe(allActionsOf(script).length);

@@ -24,7 +24,7 @@ const action = (name: string, moves: readonly Move[]): Action => ({
 });
 
 /** Undefined: the tested binary. Members of both versions serve a write and a read after each restart. */
-function rollingChange(members: readonly string[], to: OtherBinary | undefined): Action {
+export function rollingChange(members: readonly string[], to: OtherBinary | undefined, waitUs = VERSION_US): Action {
   const name = `a rolling change to the ${to ?? 'build'}`;
   const moves = members.flatMap((member) => [
     moveOfStep({kind: 'stop', member}),
@@ -37,7 +37,7 @@ function rollingChange(members: readonly string[], to: OtherBinary | undefined):
   const list = onAll(requests('the members', call('Cluster/MemberList')));
   return action(
     name,
-    renamed([...moves, pause(VERSION_US), list], (own) => `${own}, in ${name}`),
+    renamed([...moves, ...(waitUs > 0 ? [pause(waitUs)] : []), list], (own) => `${own}, in ${name}`),
   );
 }
 

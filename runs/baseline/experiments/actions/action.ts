@@ -26,6 +26,8 @@ export interface Action {
   readonly fields?: readonly string[];
   /** Absent: root, if the cluster has users. */
   readonly caller?: Caller;
+  /** No token is valid afterwards. */
+  readonly expiresTokens?: boolean;
   /** Together, those with this mark change and observe every key in every way. */
   readonly meetsAllKeys?: boolean;
   readonly needsPeers?: boolean;

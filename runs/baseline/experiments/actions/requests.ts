@@ -1,6 +1,7 @@
 // runs/baseline/experiments/actions/requests.ts: an action for each RPC of the API's schema, and one for each value of each of its
 // fields. So a new RPC or field needs no entry here. Values are chosen by what a field's name says, and meet the histories.
 
+import {Random} from '../../../../base/random.ts';
 import {onlyReads} from '../../../../base/rpcs.ts';
 import type {ApiCall} from '../../../../cluster/clients/requests/request-schema.ts';
 import {reference} from '../../../../cluster/protocol/generator/arbitraries.ts';
@@ -247,6 +248,24 @@ export function pairsOf(type: string): Form[] {
       .filter(({field}) => field !== one.field)
       .map((other) => formOf(usual, [one, other])),
   );
+}
+
+const MIXTURE_COUNT = 160;
+/** With more, nearly every message would have a value that etcd rejects. */
+const VARIED_PERCENT = 35;
+
+/** Messages in which several fields have any of their values. They are the same each time. */
+export function mixturesOf(type: string): Form[] {
+  const {usual, variations} = variationsOf(type, valuesWithEdges);
+  const byField = [...Map.groupBy(variations, ({field}) => field).values()];
+  const random = Random.fromSeed(`mixtures of ${type}`);
+  const drawn = Array.from({length: MIXTURE_COUNT}, () =>
+    byField
+      .filter(() => random.below(100) < Math.max(VARIED_PERCENT, 300 / byField.length))
+      .map((own) => random.pick(own)),
+  );
+  const forms = drawn.filter(({length}) => length > 1).map((own) => formOf(usual, own));
+  return [...new Map(forms.map((form) => [form.words, form])).values()];
 }
 
 function callOf({name: rpc, definition}: Rpc, request: Fields): ApiCall {
