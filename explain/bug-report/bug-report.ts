@@ -111,8 +111,9 @@ export function bugReportOf(record: RunRecord, finding: Finding, recordName: str
   const builds = buildsOf(script.actions, engine);
   const isHeavy = script.actions.some((action) => action.do === 'load');
   const source = test.main === undefined ? 'any' : 'own';
+  const outline = outlineOf(script, starts[0] === undefined ? [] : memberFlags(starts[0].spec, engine).args);
   const reportWith = (patch?: StallPatch): BugReport => {
-    const reproduction = {script, shell, patch, testFile: test.file, testCommand: test.command};
+    const reproduction = {script, outline, shell, patch, testFile: test.file, testCommand: test.command};
     return {
       title,
       test,
@@ -120,7 +121,7 @@ export function bugReportOf(record: RunRecord, finding: Finding, recordName: str
       script: {
         text: scriptFile(shell, comment),
         isHeavy,
-        outline: outlineOf(script, starts[0] === undefined ? [] : memberFlags(starts[0].spec, engine).args),
+        outline,
         ...(shell.compilation.length > 0 && {source}),
         builds,
       },

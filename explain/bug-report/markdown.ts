@@ -14,6 +14,7 @@ import {guaranteeOf, isOnlyExpected, promiseOf} from '../../reports/guarantees.t
 import {replayLine} from '../../reports/reproduce.ts';
 import type {Story} from '../../reports/story/story.ts';
 import {eventLines, lastLinesTitle, rateText} from '../../reports/story/story-text.ts';
+import {wrapped} from '../../reports/wrap.ts';
 import {escapedBytes} from '../script/messages.ts';
 import {type Action, clientIn, PROXY, variableOf} from '../script/script.ts';
 import {SOURCE_VARIABLE} from './checkout-lines.ts';
@@ -38,6 +39,8 @@ export interface ReportParts {
   readonly reproduction:
     | {
         readonly script: FailingScript;
+        /** Its steps in one sentence. */
+        readonly outline: string | undefined;
         readonly shell: ShellScript;
         readonly patch: StallPatch | undefined;
         readonly testFile: string;
@@ -139,7 +142,7 @@ export function securityText(finding: Finding): string {
 }
 
 /** The whole stack of a panic, and the end of the log. */
-function logOutputOf({stack, ...finding}: Finding, story: Story | undefined): string[] {
+function logOutputOf({stack, ...finding}: Finding, story: Story | undefined, hasLog: boolean): string[] {
   const {lastLines} = story ?? {};
   // The stack of the model is ours, and says nothing about etcd.
   const frames = isIndependent(finding) || lastLines !== undefined ? (stack?.split('\n') ?? []) : [];
@@ -152,7 +155,7 @@ function logOutputOf({stack, ...finding}: Finding, story: Story | undefined): st
             frames.map((line) => line.replace('\t', '    ')),
           ),
         ]),
-    ...(lastLines === undefined
+    ...(lastLines === undefined || !hasLog
       ? []
       : [folded(lastLinesTitle(finding.program ?? 'that member'), [`${lastLines.member}:`, ...lastLines.lines])]),
   ];
@@ -178,7 +181,11 @@ interface Answers {
 
 function answersOf({finding, story, reproduction}: ReportParts, confirmation: Confirmation): Answers {
   const found = block([finding.message]);
-  if ('script' in reproduction) return answersOfScript(reproduction, confirmation);
+  if ('script' in reproduction) {
+    const {happened, ...rest} = answersOfScript(reproduction, confirmation);
+    const {outline} = reproduction;
+    return {...rest, happened: [...(outline === undefined ? [] : [block(wrapped(outline))]), ...happened]};
+  }
   if ('experiments' in reproduction) {
     const {experiments, stack} = reproduction;
     const comments = experiments.list.flatMap(({unexpected}) => unexpected?.what ?? []);
@@ -266,7 +273,9 @@ export function replaySentence(recordName: string): string {
 
 /** `known`: a sentence for each known bug that it may be. */
 export function markdownReport(parts: ReportParts, confirmation: Confirmation, known: readonly string[] = []): string {
-  const {finding, story, versions, configuration, recordName} = parts;
+  const {finding, versions, configuration, recordName, reproduction} = parts;
+  // The run has other members and many more requests than steps that fail by themselves, so it would tell another story.
+  const story = 'script' in reproduction && reproduction.script.rate !== undefined ? undefined : parts.story;
   const {rule, source} = guaranteeOf(finding);
   const isPromised = !isOnlyExpected(finding.check) && finding.check !== 'expectation';
   const promise = isPromised
@@ -274,7 +283,7 @@ export function markdownReport(parts: ReportParts, confirmation: Confirmation, k
     : `Expected, although etcd does not promise it: ${rule}.`;
   const {happened, expected, steps} = answersOf(parts, confirmation);
   const events = [finding.message, ...(story === undefined ? [] : ['', ...eventLines(story)])];
-  const log = logOutputOf(finding, story);
+  const log = logOutputOf(finding, parts.story, story !== undefined);
   return `${[
     `# ${headingOf(titleOf(finding))}`,
     securityText(finding),
@@ -284,7 +293,7 @@ export function markdownReport(parts: ReportParts, confirmation: Confirmation, k
     '### Anything else we need to know?',
     ...known,
     replaySentence(recordName),
-    folded('The events of that run', events),
+    story === undefined ? block(events) : folded('The events of that run', events),
     ...['### Etcd version and configuration', block([...versions, ...configuration])],
     ...(log.length === 0 ? [] : ['### Relevant log output', ...log]),
   ].join('\n\n')}\n`;

@@ -34,7 +34,7 @@ export function scriptFile(shell: ShellScript, [what, ...more]: readonly string[
     '',
     ...definitions,
     '',
-    `hash ${programs.join(' ')} || exit 2`,
+    `hash ${programs.join(' ')} || { echo 'Put that program on the PATH.'; exit 2; }`,
     ...(compiles ? [...CHECKOUT_LINES, ...compilation] : []),
     attempts,
     '',

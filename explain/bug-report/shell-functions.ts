@@ -198,6 +198,7 @@ export const attemptsOf = (
 for attempt in $(seq "$attempts"); do
   folder=$(mktemp -d) || exit 2
   port=$((21000 + RANDOM % 11000))
+  echo "Attempt $attempt of at most $attempts:"
   (
     trap '{ kill -KILL $(jobs -p); wait; } 2>/dev/null' EXIT
     cd "$folder" || exit 2
@@ -206,7 +207,7 @@ for attempt in $(seq "$attempts"); do
   )
   case $? in
     0) passed=$((passed + 1));;
-    ${SHOWS}) echo "The failure shows, in attempt $attempt. The logs are in $folder."; exit 1;;
+    ${SHOWS}) echo "The failure shows, in attempt $attempt. The logs and the data directories are in $folder."; exit 1;;
   esac
   rm -rf "$folder"
 done
