@@ -3,6 +3,9 @@
 /** Its name among the scenarios of a campaign. */
 export const DIFFERENTIAL = 'differential';
 
+/** The title of the batch in which members of both builds are one cluster. */
+export const MIXED_CLUSTER = 'old and new members together';
+
 /** A part of the experiments is planned from so many of the first batches. Two take about as long as the part must wait for its turn. */
 export const batchCountFor = (partIndex: number): number => 2 * partIndex + 1;
 

@@ -57,6 +57,8 @@ export interface CausesOptions extends Sources, Pick<PagesOptions, 'changes'>, F
   readonly accepted: AcceptedFailures;
   /** What readFound() returns for the folder of a campaign that is continued, or for each shard. Their experiments and replays are not made again. */
   readonly saved?: readonly (Found | undefined)[] | undefined;
+  /** A difference from the model does not end the campaign yet, because a test that can show its harm is still to come. */
+  readonly awaitsHarm?: (() => boolean) | undefined;
   /** A cause has got its first run. */
   readonly onCause?: ((name: string) => void) | undefined;
 }
@@ -134,6 +136,7 @@ export class CampaignCauses {
       const {name} = group;
       const comparison = isReview(spec) ? this.trials.comparisonOf(group) : undefined;
       if (!this.hasUnacceptedRun(group) || (isReview(spec) && !isFinal(comparison))) return false;
+      if (isOfDifference(group) && this.options.awaitsHarm?.() === true) return false;
       const status = isOpen(pastOf([name], nights) ?? pastOf([shortNameOf(name)], nights)) ? 'open' : 'new';
       const regression = this.trials.isRegression(group) || undefined;
       const facts = {regression, isDifference: isOfDifference(group), severity: severityOfCause(group)};

@@ -1,11 +1,13 @@
 // runs/results/campaign-results.ts: what the runs of a campaign mean: their totals and causes, judged with
 // the earlier campaigns and the accept file. `campaign`, `campaign merge` and `run` all give their lines to this class.
+import {DIFFERENTIAL, MIXED_CLUSTER} from '../../reports/baseline/differential-summary.ts';
 import type {CampaignReport} from '../../reports/campaign/campaign-report.ts';
 import {CampaignCauses, type CausesOptions} from '../causes/campaign-causes.ts';
 import {CauseThreads, type CauseThreadsOptions} from '../causes/cause-threads.ts';
 import {saveProfiles} from '../comparison/cost-tally.ts';
 import type {Manifest} from '../output/manifest.ts';
 import type {ResultLine} from '../output/result-line.ts';
+import {isReview, scenariosOf} from '../spec.ts';
 import {isRecorded, type NightInput, recordNight} from '../state/record-night.ts';
 import {inTurnAt} from '../state/state.ts';
 import {BroadLines} from './broad-lines.ts';
@@ -27,7 +29,18 @@ export class CampaignResults {
     this.options = options;
     this.broadLines = new BroadLines(options.accepted);
     this.tally = new Tally(options.spec);
-    this.causes = new CampaignCauses({...options, changes: this.tally.change});
+    this.causes = new CampaignCauses({
+      ...options,
+      changes: this.tally.change,
+      awaitsHarm: () => this.awaitsMixedCluster,
+    });
+  }
+
+  private get awaitsMixedCluster(): boolean {
+    const {spec} = this.options;
+    if (!isReview(spec) || !scenariosOf(spec).includes(DIFFERENTIAL)) return false;
+    const {hasBegun, leftOut} = this.tally.differential.summary();
+    return !hasBegun || leftOut.includes(MIXED_CLUSTER);
   }
 
   /** The causes that fail the job. */

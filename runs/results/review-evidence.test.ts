@@ -1,5 +1,7 @@
 // What the change's own tests, and the failures that only the baseline has, mean for a review.
 import {expect, test} from 'vitest';
+import {signatureOf} from '../../history/findings/same-failure.ts';
+import {MIXED_CLUSTER} from '../../reports/baseline/differential-summary.ts';
 import {reviewLines} from '../../reports/campaign/review.ts';
 import {publicTwinOf} from '../secrecy/withhold.ts';
 import {NO_STATE} from '../state/state.ts';
@@ -50,4 +52,19 @@ test('a fix is incomplete if another run of the build fails in the same way', ()
 test('a public job does not keep the fix of a vulnerability', () => {
   const twin = {fixed: [STALE, {check: 'permission', rule: 'access-without-permission', message: ''}]};
   expect([publicTwinOf(twin, {secrecy: {}}).fixed, publicTwinOf(twin, {}).fixed]).toEqual([[STALE], twin.fixed]);
+});
+
+test('a difference from the model ends a review only after old and new members have run together', () => {
+  const spec = fakeSpec({baseline, targets: [{scenario: 'swarm'}, {scenario: 'differential'}]});
+  const common = {out: '.', program: 'etcdsim', command: '', state: NO_STATE, stateFolder: undefined};
+  const results = new CampaignResults({...common, spec, failOn: 'new', accepted: new AcceptedFailures()});
+  const difference = {rule: 'response-differs', check: 'model', message: 'it differs', expectation: 'KV/Range count'};
+  const twin = {verdicts: {[signatureOf(difference)]: 'new'}};
+  results.add({run: 'swarm/1', verdict: 'ok', seconds: 1, differences: [difference], twin});
+  const counts = [0, 1].map((index) => {
+    const differential = {index, titles: ['tokens', MIXED_CLUSTER], changes: [], executed: [], obstacles: []};
+    results.add({run: `differential/${index + 1}`, verdict: 'ok', seconds: 1, differential});
+    return results.failingCount;
+  });
+  expect(counts).toEqual([0, 1]);
 });

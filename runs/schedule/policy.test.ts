@@ -65,6 +65,7 @@ test('after a change, a night has the shares of a review for five minutes', () =
   const ofNight = shareOf('differential', {...NIGHT, baseline}, []);
   const ofReview = shareOf('differential', {...NIGHT, past: undefined, baseline}, []);
   expect([ofNight(299), ofNight(300), ofReview(300)]).toEqual([33, 8, 33]);
+  expect(ofReview(59)).toBeGreaterThan(100);
 });
 
 test('a run that is too long to be explained in the share is not begun', () => {

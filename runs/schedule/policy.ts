@@ -39,8 +39,14 @@ const OVERDRAWN = 0.25;
 /** As long as the job for a pull request, and at most half of the night. */
 const BEGINNING_SECONDS = 300;
 
+/** A review looks for changed answers first, because they are the cheapest to find, and the commonest. */
+const ANSWERS = {seconds: 60, factor: 6} as const;
+
 /** Only the search goes through a client or a proxy, and experiments hold only members. */
 const FACTORS_WITHOUT_MEMBERS: Readonly<Partial<Record<SourceName, number>>> = {search: 4, experiments: 0.1};
+
+/** Experiments hold only at lines of etcd. */
+const FACTORS_OF_LIBRARIES: typeof FACTORS_WITHOUT_MEMBERS = {experiments: 0.1};
 
 const AUDITS: readonly string[] = audits.map(({name}) => name);
 
@@ -83,9 +89,14 @@ export function shareOf(
   const {takesTurns = false, timeMs} = spec.limits;
   const later = takesTurns ? night + FOR_FINDS * partOfFinds(source, spec, nights) : usual;
   if (!hasChange(spec)) return () => later;
-  const first = change * ((spec.baseline?.sparesMembers === true ? FACTORS_WITHOUT_MEMBERS[source] : undefined) ?? 1);
+  const {sparesMembers, changed, ofLibraries} = spec.baseline ?? {};
+  const isOfLibraries = ofLibraries !== undefined && ofLibraries.length === changed?.length;
+  const factors = sparesMembers === true ? FACTORS_WITHOUT_MEMBERS : isOfLibraries ? FACTORS_OF_LIBRARIES : {};
+  const first = change * (factors[source] ?? 1);
   // Without a time limit, the order of the runs must not depend on the speed of the machine.
-  if (isReview(spec) || timeMs === undefined) return () => first;
+  if (timeMs === undefined) return () => first;
+  const isEarly = source === 'differential' && sparesMembers !== true;
+  if (isReview(spec)) return (runSeconds) => first * (isEarly && runSeconds < ANSWERS.seconds ? ANSWERS.factor : 1);
   return (runSeconds) => (runSeconds < Math.min(BEGINNING_SECONDS, timeMs / 2_000) ? first : later);
 }
 

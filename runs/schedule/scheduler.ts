@@ -5,8 +5,7 @@
 // which results have arrived.
 import {must} from '../../base/assert.ts';
 import {ALL_SCENARIOS} from '../../scenarios/catalog.ts';
-import {aimOf} from '../baseline/change/change.ts';
-import {changedIn, usualWorkOf} from '../baseline/change/rare-functions.ts';
+import {aimOf, changedIn, usualWorkOf} from '../baseline/change/rare-functions.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import {
   type CampaignSpec,

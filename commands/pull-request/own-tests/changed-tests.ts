@@ -15,9 +15,9 @@ export interface GoTest {
 
 export const isTestFile = (file: string): boolean => file.endsWith('_test.go');
 
-/** Undefined: it is no test. */
+/** Undefined: it is no test. A fuzz test runs with its seeds. */
 export const testNameOf = ({keyword, isMethod, names: [name = '']}: Declaration): string | undefined =>
-  keyword === 'func' && !isMethod && name !== 'TestMain' && /^Test(?!\p{Ll})/u.test(name) ? name : undefined;
+  keyword === 'func' && !isMethod && name !== 'TestMain' && /^(?:Test|Fuzz)(?!\p{Ll})/u.test(name) ? name : undefined;
 
 const textOf = ({tokens}: Declaration): string => tokens.join(' ');
 

@@ -51,6 +51,7 @@ test.each([
   ['"a",', '"a", "b",', ['TestTable']],
   ['TestMethod() {}', 'TestMethod() { panic(1) }', ['TestFake']],
   ['func Testimony', 'func Test_new(t *t2.T) {}\nfunc Testimony', ['Test_new']],
+  ['func Testimony', 'func FuzzNew(f *t2.F) {}\nfunc Testimony', ['FuzzNew']],
   ['in its comment', 'somewhere', []],
   ['Testimony() {}', 'Testimony() { a() }', []],
   ['*t2.M) {}', '*t2.M) { a() }', []],

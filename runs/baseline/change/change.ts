@@ -64,6 +64,3 @@ export function changedLinesIn({diff}: Change): ChangedLine[] {
   const all = [...(diff?.lines ?? []), ...(diff?.ofDriver?.lines ?? [])];
   return [...new Map(all.map((one) => [`${one.file}:${one.line}`, one])).values()];
 }
-
-/** What to look for in the tables of rare-functions.ts. */
-export const aimOf = (change: Change | undefined): string[] => [...(change?.changed ?? []), ...(change?.callers ?? [])];

@@ -2,6 +2,7 @@ import {describe, expect, test} from 'vitest';
 import {findBuildWithDriver} from '../../../cluster/engines/binary/driver/testing/with-driver.ts';
 import {functionsOf} from '../../../cluster/engines/binary/etcd-functions.ts';
 import {changeOf, compareBuilds} from './changed-functions.ts';
+import {aimOf, changedIn} from './rare-functions.ts';
 
 const build = await findBuildWithDriver('3.7.5');
 const older = await findBuildWithDriver('3.6.18');
@@ -38,7 +39,7 @@ describe.skipIf(build === undefined)('a change', () => {
   test('of a dependency is aimed at through the functions of etcd that call it', () => {
     const {ofLibraries, callers} = changeIn('runtime.annotateContext', 'lease.(*lessor).Grant');
     expect(ofLibraries).toEqual(['runtime.annotateContext']);
-    expect(new Set(callers.map((name) => name.split('.')[0]))).toEqual(new Set(['gw']));
+    expect(changedIn('scenarios', 'audit-http', aimOf({changed: [], callers})).length).toBeGreaterThan(20);
   });
 
   test('names the gates and flags that it adds', () => {

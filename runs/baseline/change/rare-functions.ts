@@ -4,6 +4,7 @@
 import {readFileSync} from 'node:fs';
 import {basename} from 'node:path';
 import {ROOT} from '../../../base/host/package-root.ts';
+import type {Change} from './change.ts';
 
 export const RARE_FUNCTIONS_FILE: URL = new URL('scenarios/rare-functions.json', ROOT);
 
@@ -47,6 +48,20 @@ export function changedIn(table: TableName, name: string, changed: readonly stri
   const {functions} = rareFunctions()[table];
   const place = placeOf(table, name);
   return [...new Set(changed)].filter((one) => Object.hasOwn(functions, one) && functions[one]?.includes(place));
+}
+
+/**
+ * What to look for in the tables. They lack generated code, which calls many libraries, but have its closures, whose names depend on
+ * the release of Go.
+ */
+export function aimOf(change: Change | undefined): string[] {
+  const {changed = [], callers = []} = change ?? {};
+  if (callers.length === 0) return [...changed];
+  const known = new Set(Object.values(rareFunctions()).flatMap(({functions}) => Object.keys(functions)));
+  return [
+    ...changed,
+    ...[...known].filter((name) => callers.some((one) => name === one || name.startsWith(`${one}.`))),
+  ];
 }
 
 /** The type of a method, or else the package. */

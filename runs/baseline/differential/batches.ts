@@ -5,12 +5,13 @@ import {dirname, join} from 'node:path';
 import {gatewayRoutesOf} from '../../../cluster/engines/binary/api-schema.ts';
 import {locateBuild, locateDriver, sha256Of, supervisedOutput} from '../../../cluster/engines/binary/build-file.ts';
 import {isOutsideMembers} from '../../../cluster/engines/binary/outside-members.ts';
+import {MIXED_CLUSTER} from '../../../reports/baseline/differential-summary.ts';
 import {minorBefore} from '../../../scenarios/search/space/procedures.ts';
 import {flagsInHelp, nameOfSetting, optionsOf} from '../../../scenarios/search/space/settings.ts';
 import {changedFunctions} from '../../../sim/linux/executable/go-diff.ts';
 import {tableOf} from '../../../sim/linux/executable/go-table.ts';
 import {nameOfLine} from '../../../sim/linux/traps/stall-places.ts';
-import {aimOf} from '../change/change.ts';
+import {aimOf} from '../change/rare-functions.ts';
 import type {Action} from '../experiments/actions/action.ts';
 import {Catalog} from '../experiments/actions/catalog.ts';
 import {ONE, THREE} from '../experiments/draft.ts';
@@ -250,7 +251,7 @@ function changeBatches({build, change}: Subject, catalog: Catalog, canMix: boole
   );
   const mixed: Batch = {
     ...common,
-    title: 'old and new members together',
+    title: MIXED_CLUSTER,
     hasPeers: true,
     isJudged: true,
     scripts: ({executionsOf}) => scriptsOfMixedCluster(executionsOf(['requests'])),

@@ -124,24 +124,28 @@ function kindOfMove(name: string, moves: readonly Move[]): string {
 
 /** alice and bob have some rights, so only a check can say whether the baseline was right to refuse them. */
 const WITHOUT_RIGHTS: readonly Caller[] = ['nobody', 'dave', 'forged'];
+const INVALID_TOKEN = /invalid auth token/;
 
-function liftsRefusal({draft: {actions, moves}, novelty, others}: Omit<Confirmed, 'seed'>): boolean {
+/** The name of a result for which the baseline has always refused a caller without a right to it, and the build has not. */
+function liftedRefusalIn({draft: {actions}, result, others}: Omit<Confirmed, 'seed'>): string | undefined {
   const hasExpired = actions.some(({expiresTokens}) => expiresTokens === true);
-  const refused = actions.filter(({caller}) => caller !== undefined && (hasExpired || WITHOUT_RIGHTS.includes(caller)));
-  const names = refused
-    .flatMap((action) => action.moves)
-    .filter((move) => moves.includes(move))
-    .map(({name}) => name);
-  return names.some((name) => {
+  const unauthorised = actions.filter(({caller}) => caller !== undefined && WITHOUT_RIGHTS.includes(caller));
+  const names = new Set(unauthorised.flatMap(({moves}) => moves.map(({name}) => name)));
+  return Object.entries(result.outcome).find(([name, text]) => {
     const before = others.flatMap((outcome) => outcome[name] ?? []);
-    const succeeds =
-      name in novelty && endOf(parsed(novelty[name])) === 'success' && !REFUSAL.test(novelty[name] ?? '');
-    return succeeds && before.length > 0 && before.every((text) => REFUSAL.test(text));
-  });
+    const isRight = (old: string): boolean =>
+      (names.has(name) && REFUSAL.test(old)) || (hasExpired && INVALID_TOKEN.test(old));
+    return (
+      before.length > 0 && before.every(isRight) && text !== JSON.stringify(HANGS) && !/"error"|interrupted/.test(text)
+    );
+  })?.[0];
 }
 
 export function unexpectedOf(confirmed: Omit<Confirmed, 'seed'>, hasBaseline: boolean): Unexpected {
-  const {draft, result, novelty, others, baselineLineCount} = confirmed;
+  const {draft, result, others, baselineLineCount} = confirmed;
+  // Whatever else differs, this is what a reviewer must see.
+  const lifted = hasBaseline ? liftedRefusalIn(confirmed) : undefined;
+  const novelty = lifted === undefined ? confirmed.novelty : {[lifted]: result.outcome[lifted] ?? ''};
   const names = Object.keys(novelty);
   const [problem] = result.problems.filter((one) => names.includes(`${PROBLEM}${signatureOf(one)}`));
   const clauses = names.flatMap((name): Clause[] => {
@@ -169,7 +173,7 @@ export function unexpectedOf(confirmed: Omit<Confirmed, 'seed'>, hasBaseline: bo
   const held = draft.hold && result.stack?.[0]?.name;
   const detail = `${held === undefined ? '' : kind} ${end}`.trim();
   return {
-    rule: hasBaseline ? (liftsRefusal(confirmed) ? 'refusal-lifted' : otherwise) : 'outcome-of-no-order',
+    rule: hasBaseline ? (lifted === undefined ? otherwise : 'refusal-lifted') : 'outcome-of-no-order',
     results: problem === undefined ? {...novelty} : {},
     expectation: held ?? kind,
     ...(problem === undefined && detail !== '' && {detail}),
