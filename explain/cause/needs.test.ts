@@ -29,6 +29,13 @@ test('a downgrade, and the most particular step', () => {
   );
 });
 
+test('two builds of one release are neither an upgrade nor a downgrade', () => {
+  const timeline = ['3.7.5+build99', '3.7.5'].map((release, atUs) => ({kind: 'start', atUs, member: 'm1', release}));
+  expect(needsText(recordOf({timeline}), {flags: {}, steps: true}, EXIT)).toBe(
+    ' in a cluster with two builds of 3.7.5',
+  );
+});
+
 test('flags of all members, and those of one minor', () => {
   const flags = {'snapshot-count': '10', '3.6:max-learners': '2'};
   expect(needsText(recordOf(), {flags, steps: true}, EXIT)).toBe(' with --snapshot-count=10 and --max-learners=2');

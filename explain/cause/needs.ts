@@ -5,7 +5,7 @@ import type {RunRecord} from '../../history/run-record.ts';
 import {listed} from '../../reports/format.ts';
 import {PAST_CONDITIONS, type PastName} from '../../reports/pasts.ts';
 import {operatorSteps} from '../../reports/run/operator-steps.ts';
-import {compareReleases, releaseOf} from '../../server-core/release/release.ts';
+import {compareReleases, releaseOf, versionOf} from '../../server-core/release/release.ts';
 
 /** Steps that show what a cluster has been through, the most particular one first. */
 const PASTS: readonly (readonly [steps: readonly OperatorStepKind[], past: PastName])[] = [
@@ -46,6 +46,7 @@ export function needsText(record: RunRecord, {flags, steps}: Needed, title: {rea
 /** 'an upgrade from 3.5.19 to 3.6.14' */
 function changeText(releases: readonly string[]): string {
   const [first = '', last = ''] = [releases[0], releases.at(-1)];
-  const isUp = compareReleases(releaseOf(first), releaseOf(last)) < 0;
-  return `${isUp ? 'an upgrade' : 'a downgrade'} from ${first} to ${last}`;
+  const order = compareReleases(releaseOf(first), releaseOf(last));
+  if (versionOf(first) === versionOf(last)) return `a cluster with two builds of ${versionOf(last)}`;
+  return `${order < 0 ? 'an upgrade' : 'a downgrade'} from ${first} to ${last}`;
 }
