@@ -25,7 +25,7 @@ test.each([
 
 test('a fix whose search has no result says so, however many other lines it has', () => {
   const review = {
-    ...withTests('fails-without', 'flaky', 'passes-without', 'needs-change'),
+    ...withTests('fails-without', 'flaky', 'passes-without', 'needs-change', 'not-run'),
     outcome: 'undecided',
     reason: 'why',
   };

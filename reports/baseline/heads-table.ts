@@ -67,17 +67,18 @@ export function judged(review: Review, claims: readonly string[]): Judged {
   const {outcome, reason, nothingToTest, causes = [], fixed = [], ownTests, change, cost, failOn = 'new'} = review;
   const verdict = verdictOf(review);
   const harms = causes.filter((cause) => isFailing(cause, {failOn}));
-  const changeCount = change?.differences.filter(({isAccepted}) => !isAccepted).length ?? 0;
+  const changes = change?.differences.filter(({isAccepted}) => !isAccepted) ?? [];
   const warningCount = cost?.differences.filter(isOpenWarning).length ?? 0;
   const isJudged = outcome === 'failed' || outcome === 'passed';
   const doubt = nothingToTest ?? reason ?? `its review has ended as "${outcome}"`;
   const lines = [
     ...harms.map(({title}) => title),
-    ...(ownTests?.some(failsWithChange) === true ? ownTestLines(ownTests) : []),
+    ...(ownTests?.some(failsWithChange) === true ? ownTestLines(ownTests).slice(0, 1) : []),
     ...fixLines(fixed),
-    ...ownTestLines(ownTests),
-    ...(changeCount === 0 ? [] : [`${counted(changeCount, 'change')} of behaviour`]),
+    ...ownTestLines(ownTests).slice(0, 1),
+    ...changes.slice(0, 1).map(({text}) => `${counted(changes.length, 'change')} of behaviour: ${text}`),
     ...(warningCount === 0 ? [] : [`${counted(warningCount, 'warning')} about costs`]),
+    ...ownTestLines(ownTests),
     ...(isJudged ? [nothingToTest ?? []].flat().map(capitalized) : [`Harm is not ruled out: ${doubt}`]),
   ];
   const tests = ownTests?.filter(showsBug).map(({folder, name}) => `${folder}: ${name}`) ?? [];
@@ -115,7 +116,7 @@ const sharesBug = (one: Judged, other: Judged): boolean => one.bugs.some((bug) =
 
 const SUBJECT_LENGTH_MAX = 72;
 const LINE_LENGTH_MAX = 200;
-const LINES_MAX = 4;
+const LINES_MAX = 5;
 
 function notesOf(row: HeadRow, rows: readonly HeadRow[]): string[] {
   const others = rows.filter((other) => other !== row && sharesBug(row, other)).map(({label}) => label);

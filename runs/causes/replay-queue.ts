@@ -49,9 +49,11 @@ export class ReplayQueue {
     };
   }
 
-  next(secondsLeft: number, {replaySeconds = Number.POSITIVE_INFINITY}: Turns): FixTask | ReplayTask | undefined {
-    // Whether a change fixes a bug is the first question of a review.
-    if (this.toFix.length > 0) return this.toFix.shift();
+  next(
+    secondsLeft: number,
+    {replaySeconds = Number.POSITIVE_INFINITY, triesFixes = true}: Turns,
+  ): FixTask | ReplayTask | undefined {
+    if (triesFixes && this.toFix.length > 0) return this.toFix.shift();
     // The replay of a regression decides the verdict, so it waits for no turn.
     const task = replaySeconds > 0 || this.toReplay[0]?.isRegression === true ? this.toReplay.shift() : undefined;
     if (task === undefined || !Number.isFinite(replaySeconds)) return task;

@@ -14,7 +14,9 @@ export interface Turns {
   readonly compares?: boolean;
   /** For all replays that are left; 0: none may begin. Default: no limit. */
   readonly replaySeconds?: number;
-  /** The same for explanations. */
+  /** The known failures that a change may fix, which come first, but share the time of the replays. Default: true. */
+  readonly triesFixes?: boolean;
+  /** For all explanations that are left. */
   readonly explanationSeconds?: number;
   /** New causes may still come, so time is kept for them, and no explanation of an earlier night is continued yet. */
   readonly expectsCauses?: boolean;

@@ -42,6 +42,12 @@ test.each([180, 600, 7200])('in %i s, new seeds come first and keep their part, 
   expect(left.explanations).toBeLessThan(20);
 });
 
+test('known failures that a change may fix come before the first run, but get only their share', () => {
+  const promised = (replays) => ({causes: 0, comparisons: 0, explanations: 0, replays});
+  const start = {threadCount: 1, limitSeconds: 180, secondsLeft: 170, runSeconds: 0, runWork: 0, longCount: 0};
+  expect([0, 20].map((used) => turnsOf({...start, promised: promised(used)}).triesFixes)).toEqual([true, false]);
+});
+
 test('the first cause leaves time for a later one', () => {
   expect(night(600, 0, 1).promised.explanations).toBe(37.5);
 });

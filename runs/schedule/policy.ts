@@ -2,8 +2,8 @@
 // piece of work comes from the source that has had least for its share. A source that the campaign lacks, or that has
 // nothing to do, leaves its share to the others. scheduler.ts applies the rule to runs, and turnsOf() to the work for causes.
 //
-// Only what decides the verdict waits for no turn: the runs that name the cause of a failure, its first comparison, the
-// replay of a regression, and the known failures that a change may fix.
+// Only what decides the verdict waits for no turn: the runs that name the cause of a failure, its first comparison, and the
+// replay of a regression. The known failures that a change may fix take the share of the replays in advance.
 import {EXPERIMENTS} from '../../cluster/probes/experiments/experiment-schema.ts';
 import {COST} from '../../reports/baseline/cost-summary.ts';
 import {DIFFERENTIAL} from '../../reports/baseline/differential-summary.ts';
@@ -128,6 +128,7 @@ export function turnsOf(progress: Progress): Turns {
     explains: isDue('explanations'),
     compares: isDue('comparisons'),
     replaySeconds: isDue('replays') ? left(replays, promised.replays) : 0,
+    triesFixes: left(replays, promised.replays) > 0,
     explanationSeconds: left(explanations, promised.explanations),
     secondsPerEvent: runWork > 0 ? runSeconds / runWork : 0,
     expectsCauses: secondsLeft > limitSeconds / 2,

@@ -48,7 +48,8 @@ export function fixTasks({spec, state, local}: Review): FixTask[] {
     // A review must not say which change fixes a withheld cause.
     return isWanted && small?.isReal === true && small.encrypted === undefined ? {name, small} : [];
   });
-  return [...bugs, ...causes]
+  // These causes are known to execute the change.
+  return [...causes, ...bugs]
     .filter((_, at) => at % spec.shard.count === spec.shard.index - 1)
     .map((one) => ({kind: 'fix', ...one, spec, local}));
 }

@@ -73,7 +73,7 @@ export interface Batch {
   readonly plansHolds?: boolean;
   /** Its scripts execute the change, whatever that is, so it comes as soon as it can. */
   readonly isAimed?: boolean;
-  /** It repeats the actions of others, so only what the checks find there is new. */
+  /** It repeats the actions of others, so only what the checks find is new. They see more than a comparison, such as hashes. */
   readonly isJudged?: boolean;
   /** The probe cannot see whether it executes the change, because that is in a tool. */
   readonly hasChangedTool?: () => boolean;

@@ -89,7 +89,8 @@ function compareBatch(
   const decisive = new Set(finder.causes.filter(isDecisive).map(({script}) => script));
   const fixes = new Map([...decisive].map((script) => [script, fixedBy(script, labs.build, baseline)]));
   const isFix = (script: Script): boolean => (fixes.get(script)?.length ?? 0) > 0;
-  const toJudge = batch.isJudged === true ? suspects.map(({script}) => script) : finder.scriptsToJudge(suspects);
+  const toJudge =
+    batch.isJudged === true ? repeated.flatMap(({compared}) => compared) : finder.scriptsToJudge(suspects);
   search.judgeDrafts(toJudge.filter((script) => !isFix(script)).map(draftOf));
   const runs = rounds.flatMap((round) => round.runs);
   return {

@@ -150,6 +150,10 @@ export function unexpectedOf(confirmed: Omit<Confirmed, 'seed'>, hasBaseline: bo
   const [problem] = result.problems.filter((one) => names.includes(`${PROBLEM}${signatureOf(one)}`));
   const clauses = names.flatMap((name): Clause[] => {
     if (problem !== undefined) return [{got: problem.message.replace(/\.$/, ''), field: ''}];
+    if (name === lifted) {
+      const [refusal] = REFUSAL.exec(others.flatMap((outcome) => outcome[name] ?? [])[0] ?? '') ?? [];
+      return [{got: `${name} succeeds`, expected: `it fails with "${refusal}"`, field: ''}];
+    }
     if (name === RECOVERY) return [{got: String((parsed(novelty[name]) as {error: string}).error), field: ''}];
     return [clauseOf(name, parsed(novelty[name]), parsed(nearestOf(result.outcome, others, name)?.[name]))];
   });

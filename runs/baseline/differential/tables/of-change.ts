@@ -1,8 +1,9 @@
 // runs/baseline/differential/tables/of-change.ts: further scripts for the actions that have executed the change: with their fields
 // mixed, with each new setting, and in a cluster that has members of both builds.
 
+import type {Move} from '../../../../cluster/probes/experiments/experiment-schema.ts';
 import {call} from '../../../../scenarios/search/space/calls.ts';
-import {requests} from '../../../../scenarios/search/space/moves.ts';
+import {requests, SETTLE} from '../../../../scenarios/search/space/moves.ts';
 import {type Option, timerUsOf} from '../../../../scenarios/search/space/settings.ts';
 import {type Action, onAll} from '../../experiments/actions/action.ts';
 import type {Catalog} from '../../experiments/actions/catalog.ts';
@@ -61,11 +62,19 @@ export function scriptsOfNewOption(option: Option, executions: readonly Executio
   ];
 }
 
+const hashes = (when: string): Move => onAll(requests(`the hash of each member ${when}`, call('Maintenance/HashKV')));
+
+/** Members that hash differently raise a false CORRUPT. A store without a live key takes another path. */
 const HASHES: Action = {
-  name: 'the hash of each member',
+  name: 'the hash of each member, also without keys',
   kind: 'Maintenance/HashKV',
   subjects: ['history'],
-  moves: [onAll(requests('the hash of each member', call('Maintenance/HashKV')))],
+  moves: [
+    hashes('with keys'),
+    requests('the deletion of all keys', call('KV/DeleteRange', {key: '\0', range_end: '\0'})),
+    SETTLE,
+    hashes('without keys'),
+  ],
   rank: 0,
 };
 

@@ -92,8 +92,9 @@ const isPassive = ({isRead, kind}: Action): boolean => isRead === true || kind =
  */
 function onOwnStream(action: Action, index: number): Action {
   const stream = OWN_STREAMS.first + (index % OWN_STREAMS.count);
+  const createsWatch = callsOf(action).some(({request}) => request?.['create_request'] !== undefined);
   const moved = (call: PlannedCall): PlannedCall[] => {
-    if (call.op !== 'send' || (call.rpc === WATCH && call.request?.['create_request'] === undefined)) return [call];
+    if (call.op !== 'send' || (call.rpc === WATCH && !createsWatch)) return [call];
     const progress = {...call, stream, request: {progress_request: {}}};
     return [{...call, stream}, ...(call.rpc === WATCH && callsOf(action).length === 1 ? [progress] : [])];
   };

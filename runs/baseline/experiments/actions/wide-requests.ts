@@ -12,6 +12,8 @@ import {type Form, formsOf} from './requests.ts';
 
 const ALL_KEYS = {meetsAllKeys: true} as const;
 const PAGES = ['/health', '/livez', '/readyz', '/version', '/metrics'];
+/** No other watch has it. */
+const REUSED_ID = 60;
 const [FIRST = 0, SECOND = 0, THIRD = 0] = REVISIONS;
 
 function action(name: string, subjects: readonly Subject[], calls: PlannedCall[], more: Partial<Action> = {}): Action {
@@ -124,6 +126,16 @@ function watches(): Action[] {
       'a watch from each revision',
       ['watches'],
       [...REVISIONS, revisionAt('head', 1)].map((from) => watch(WATCH_STREAM, {start_revision: from})),
+    ),
+    action(
+      'a watch that takes the id of one that was just cancelled',
+      ['watches'],
+      [
+        watch(WATCH_STREAM, {watch_id: REUSED_ID}),
+        {...watch(WATCH_STREAM), request: {cancel_request: {watch_id: REUSED_ID}}},
+        watch(WATCH_STREAM, {watch_id: REUSED_ID, prev_kv: true, fragment: true}),
+      ],
+      {rank: 1},
     ),
   ];
 }
