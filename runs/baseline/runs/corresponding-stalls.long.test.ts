@@ -7,7 +7,7 @@ import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {findGo} from '../../../base/testing/outside.ts';
 import {noteOf} from '../../../history/notes.ts';
 import {tableOf} from '../../../sim/linux/executable/go-table.ts';
-import {withCorrespondingStalls} from './corresponding-stalls.ts';
+import {withCorrespondingStalls, withEqualStalls} from './corresponding-stalls.ts';
 
 const go = findGo();
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-go-'));
@@ -59,6 +59,21 @@ describe.runIf(go !== undefined)('on the baseline', () => {
     const lines = ['err := admit', '\tadded()', 'Gosched'].map(own);
     const [fault] = moved({at: 'lines', lines}, stalledAt('lines', own('Gosched')));
     expect(fault.lines).toEqual(['err := admit', '"admitted"', '"admitted"'].map(old));
+  });
+
+  test('of the lines that have one counterpart, the build keeps only one', () => {
+    const fault = {kind: 'stalls', at: 'lines', lines: ['err := admit', '\tadded()', 'Gosched'].map(own)};
+    const faults = moved(fault, stalledAt('lines', own('Gosched')));
+    expect(withEqualStalls({faults: [fault]}, {faults}).faults[0].lines).toEqual([
+      ...fault.lines.slice(0, 2),
+      'main.go:1',
+    ]);
+  });
+
+  test('a fault that names its places stalls at their counterparts', () => {
+    const lines = ['err := admit', '\tadded()'].map(own);
+    const [fault] = moved({at: 'lines', lines, places: lines.slice(1)}, []);
+    expect(fault.places).toEqual(['main.go:1', old('"admitted"')]);
   });
 
   test('a lock of an added function becomes a line, for as long as it has stalled', () => {

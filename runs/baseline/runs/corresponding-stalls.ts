@@ -25,11 +25,18 @@ function lineFor(stack: readonly StackFrame[], {own, baseline}: Builds): string 
 }
 
 /** The rests depend on the number of lines. So a line that is left out becomes the first of its file, which has no code. */
+const leftOut = (name: string): string => `${parseLine(name).path}:1`;
+
+/** A fault that names its places stalls only at those of its lines. */
+function withLines(fault: StallsFault, lines: string[]): StallsFault {
+  return {...fault, lines, oneIn: 1, ...(fault.places !== undefined && {places: lines})};
+}
+
 function withBaselineLines(fault: StallsFault, timeline: readonly TimelineEvent[], builds: Builds): StallsFault {
   const program = ownLinesOf(builds.own);
   const places = notesAbout(timeline, 'stalls').flatMap(({about}) => about.places);
-  const isPicked = pickerOf(fault);
-  const lines = fault.lines?.map((name) => {
+  const isPicked = (name: string): boolean => fault.places?.includes(name) ?? pickerOf(fault)(name);
+  const lines = (fault.lines ?? []).map((name) => {
     const {path, line} = parseLine(name);
     const frames = program.filesEndingWith(path).flatMap((file) => {
       const code = program.linesIn(file).get(line);
@@ -37,9 +44,31 @@ function withBaselineLines(fault: StallsFault, timeline: readonly TimelineEvent[
     });
     const stack = places.find((place) => place.name === name)?.stack ?? [];
     const callers = stack.slice(stack.findIndex((frame) => frame.name === frames[0]?.name) + 1);
-    return (isPicked(name) ? lineFor([...frames, ...callers], builds) : undefined) ?? `${path}:1`;
+    return (isPicked(name) ? lineFor([...frames, ...callers], builds) : undefined) ?? leftOut(name);
   });
-  return {...fault, lines, oneIn: 1};
+  return withLines(fault, lines);
+}
+
+/**
+ * For the own build. `moved`: the same plan for the baseline. Several lines of an added function have one counterpart, which stalls
+ * only once for all of them. So only the first of them stays, and no line without a counterpart.
+ */
+export function withEqualStalls(plan: Plan, moved: Plan): Plan {
+  const faults = plan.faults.map((fault, index) => {
+    const other = moved.faults[index];
+    const counterparts = other?.kind === 'stalls' ? other.lines : undefined;
+    if (fault.kind !== 'stalls' || fault.lines === undefined || counterparts === undefined || other === fault)
+      return fault;
+    const isOwn = (at: number): boolean => {
+      const counterpart = counterparts[at] ?? '';
+      return counterpart !== leftOut(counterpart) && counterparts.indexOf(counterpart) === at;
+    };
+    return withLines(
+      fault,
+      fault.lines.map((name, at) => (isOwn(at) ? name : leftOut(name))),
+    );
+  });
+  return {...plan, faults};
 }
 
 /** For the locks that have stalled and that the baseline lacks: a fault at their lines, while they did. */

@@ -17,7 +17,7 @@ import {isCasePlan} from '../../../library/journal/record.ts';
 import {withoutLackedFlags} from '../../../scenarios/plan/binary-flags.ts';
 import {type Plan, parseRecordedPlan} from '../../../scenarios/plan/plan.ts';
 import {runPlan} from '../../../scenarios/plan/run-plan.ts';
-import {withCorrespondingStalls} from './corresponding-stalls.ts';
+import {withCorrespondingStalls, withEqualStalls} from './corresponding-stalls.ts';
 
 export interface Baseline {
   readonly build: Build;
@@ -52,7 +52,10 @@ export class PairedRuns {
     const {record, plan} = this;
     const {seed, plant} = record;
     if (plan === undefined) return viewed(options, () => runCaseAgain(record, {}));
-    return viewed(options, async () => runPlan(plan, {engine: virtualEngineOf(record), seed, plant}).record);
+    // New futures are counted against those of the baseline, so they get no more stalls than it can have.
+    const own =
+      options?.future === undefined ? plan : withEqualStalls(plan, atCorrespondingPlaces(plan, record, this.baseline));
+    return viewed(options, async () => runPlan(own, {engine: virtualEngineOf(record), seed, plant}).record);
   }
 
   /** A deliberate defect stands for the change, so the baseline does not have it. Throws InputError. */
