@@ -7,6 +7,8 @@ import {LOWERED_WAIT_NS_MIN} from '../plan/small-limits.ts';
 export interface Limit {
   readonly name: string;
   readonly value: number;
+  /** The other variables of its line, with which it may be multiplied. */
+  readonly factors?: string[] | undefined;
 }
 
 /** Runs reach smaller ones by themselves. */
@@ -20,7 +22,7 @@ const DURATION_UNIT_NS = 10e6;
 const FACTOR_MAX = 1_000;
 
 /** The unit is not known: the first ones suit a count, and the last ones bytes. */
-const SMALL_SIZES = [4, 16, 64, 256, 1_024, 4_096, 16_384];
+const SMALL_SIZES = [4, 16, 64, 256, 1_024, 4_096, 16_384] as const;
 /** Bytes, as a rule. At a count's value, no message or record would fit. */
 const BYTES = {from: 2 ** 20, smallMin: 256} as const;
 const SMALL_WAITS_NS = [1, 4, 15].map((factor) => factor * LOWERED_WAIT_NS_MIN);
@@ -39,9 +41,13 @@ function smallValuesOf(value: number): readonly number[] {
   return SMALL_SIZES.filter((small) => 4 * small <= value && (value < BYTES.from || small >= BYTES.smallMin));
 }
 
-/** Only one is lowered, so that it is reached before the others, and a finding names it. */
+/** Is it large enough to keep a product beyond the reach of a run? */
+export const mayBeFactor = ({value}: Limit): boolean => value >= 16 * SMALL_SIZES[0] && !isDuration(value);
+
+/** Only one is lowered, with its factors, so that it is reached before the others, and a finding names it. */
 export function withLoweredLimit(plan: Plan, limits: readonly Limit[], seed: number): Plan {
   const random = Random.fromSeed(seed).stream('lowered limit');
-  const {name, value} = random.pick(limits);
-  return {...plan, cluster: {...plan.cluster, loweredLimits: {[name]: random.pick(smallValuesOf(value))}}};
+  const {name, value, factors = []} = random.pick(limits);
+  const others = Object.fromEntries(factors.map((factor) => [factor, SMALL_SIZES[0]]));
+  return {...plan, cluster: {...plan.cluster, loweredLimits: {[name]: random.pick(smallValuesOf(value)), ...others}}};
 }

@@ -34,7 +34,9 @@ export const CHANGE_FIELDS = {
   /** Present if a diff was given. `ofDriver`: its lines in the driver, some of which the binary can have too. */
   diff: PLACED.extend({warnings: z.array(z.string()), ofDriver: PLACED.optional()}).optional(),
   /** Of the changed lines of the binary; see changed-limits.ts. Absent: none. */
-  largeLimits: z.array(z.object({name: z.string(), value: z.number()})).optional(),
+  largeLimits: z
+    .array(z.object({name: z.string(), value: z.number(), factors: z.array(z.string()).optional()}))
+    .optional(),
   /** The clients and proxies that have changed code, and the lines at which they stall. Absent: none. */
   intermediaries: z
     .array(

@@ -20,7 +20,7 @@ import (
 	"time"
 )
 
-var queueMax = 20000
+var queueMax, queueCount = 20000, 512
 
 //go:noinline
 func send(rest []byte) {
@@ -40,8 +40,9 @@ func main() {
 		<-time.After(5 * time.Minute) // new
 		time.Sleep(3 * time.Second) // new
 	} // new
-	if count > queueMax { // new
-		queueMax++ // new
+	if count > queueMax*queueCount { // new
+		queueCount++ // new
+		fmt.Println(&queueMax)
 	} // new
 	send([]byte("abcdefghij"))
 }
@@ -62,7 +63,7 @@ test.runIf(go && process.arch === 'x64')(
     expect(limits).toEqual([
       {name: 'main:1048576', value: 2 ** 20},
       {name: 'main:300000000000', value: 300e9},
-      {name: 'main.queueMax', value: 20_000},
+      {name: 'main.queueMax', value: 20_000, factors: ['main.queueCount']},
     ]);
 
     const file = readFileSync(path);

@@ -2,7 +2,7 @@
 // No run is large or long enough to reach them, so some runs lower them.
 import {posix} from 'node:path';
 import type {GoFrame} from '../../../base/go-process.ts';
-import {isLowerable, type Limit} from '../../../scenarios/search/lowered-limits.ts';
+import {isLowerable, type Limit, mayBeFactor} from '../../../scenarios/search/lowered-limits.ts';
 import {constantsOf, mayBeLimit, nameOfConstant} from '../../../sim/linux/executable/go-constants.ts';
 import type {GoFunction, GoTable} from '../../../sim/linux/executable/go-table.ts';
 import {integersIn} from '../../../sim/linux/executable/go-variables.ts';
@@ -22,12 +22,16 @@ function constantsAt(table: GoTable, one: GoFunction, changed: ReadonlySet<strin
 
 function variablesAt(table: GoTable, one: GoFunction, changed: ReadonlySet<string>): Limit[] {
   const names = new Map([...integersIn(table)].map(([name, address]) => [address, name]));
-  return (table.instructionsOf(one) ?? []).flatMap(({at, target}) => {
+  const read = (table.instructionsOf(one) ?? []).flatMap(({at, target}) => {
     const address = one.address + (target ?? 0);
     const name = names.get(address);
     const [frame] = name === undefined ? [] : table.framesAt(one.address + at);
     if (name === undefined || frame === undefined || !changed.has(placeOf(frame))) return [];
-    return {name, value: Number(table.file.read(address, 8).readBigInt64LE())};
+    return {name, value: Number(table.file.read(address, 8).readBigInt64LE()), place: placeOf(frame)};
+  });
+  return read.map(({name, value, place}) => {
+    const others = read.filter((other) => other.place === place && other.name !== name && mayBeFactor(other));
+    return {name, value, ...(others.length > 0 && {factors: [...new Set(others.map((other) => other.name))]})};
   });
 }
 
