@@ -56,8 +56,7 @@ export function missedRanges(lines: readonly ReportedLine[]): MissedRange[] {
   return ranges;
 }
 
-export const placeOf = ({file, first, last}: MissedRange): string =>
-  `${file}:${first}${last === first ? '' : `-${last}`}`;
+const placeOf = ({file, first, last}: MissedRange): string => `${file}:${first}${last === first ? '' : `-${last}`}`;
 
 export const missedText = (range: MissedRange): string => `${placeOf(range)} in ${range.function}`;
 
@@ -73,7 +72,7 @@ export function changedBranchesIn(changed: ChangedLines | undefined): BranchCoun
   return {count: branches.length, ranCount: branches.filter(({hasRun}) => hasRun).length};
 }
 
-export const changedBranchesText = ({count, ranCount}: BranchCounts): string =>
+const changedBranchesText = ({count, ranCount}: BranchCounts): string =>
   `${grouped(ranCount)} of ${counted(count, 'changed branch', 'changed branches')} ran`;
 
 type Covered = Pick<CampaignReport['trust'], 'changedLines' | 'coverage'>;
