@@ -116,7 +116,8 @@ export function changeOf(
 
 function newSettingsOf(build: Build, baseline: Build): Pick<Change, 'newSettings'> {
   const namesOf = ({flags = [], gates = []}: Build): string[] => [...gates, ...flags.map((name) => `--${name}`)];
-  const newSettings = namesOf(build).filter((name) => !namesOf(baseline).includes(name));
+  const old = new Set(namesOf(baseline));
+  const newSettings = namesOf(build).filter((name) => !old.has(name));
   return newSettings.length === 0 ? {} : {newSettings};
 }
 
