@@ -1,6 +1,7 @@
 // reports/baseline/fixes.ts: the failures of the base that a change has ended, and the words for them.
 
 import type {Severity} from '../../history/findings/severities.ts';
+import type {TrustRow} from '../campaign/trust-row.ts';
 import {listed} from '../format.ts';
 
 export interface Fix {
@@ -26,3 +27,11 @@ export function fixLines(fixes: readonly Fix[]): string[] {
   const rest = fixes.slice(FIXES_SHOWN).map(({name}) => name);
   return [...fixes.slice(0, FIXES_SHOWN).map(lineOf), ...(rest.length === 0 ? [] : [`Also fixes ${listed(rest)}`])];
 }
+
+/** The last line can stand for several fixes. */
+export const fixRows = (fixes: readonly Fix[]): TrustRow[] =>
+  fixLines(fixes).map((text, at) => {
+    const own = fixes.slice(at, at < FIXES_SHOWN ? at + 1 : undefined);
+    const isComplete = own.every(({remainsAs}) => remainsAs === undefined);
+    return {label: 'this change', text, tone: isComplete ? 'good' : 'warn', isAlwaysShown: true};
+  });

@@ -7,7 +7,7 @@ import {COST} from '../baseline/cost-summary.ts';
 import {costText, costWarningText, isOpenWarning} from '../baseline/cost-words.ts';
 import {differentialRows} from '../baseline/differential-words.ts';
 import {endText, experimentRows} from '../baseline/experiment-words.ts';
-import {fixLines} from '../baseline/fixes.ts';
+import {fixRows} from '../baseline/fixes.ts';
 import {ownTestRows} from '../baseline/own-tests.ts';
 import {counted, grouped, someOf} from '../format.ts';
 import {nightText, undatedIn} from './age-words.ts';
@@ -321,9 +321,7 @@ export function trustRows(report: CampaignReport): TrustRow[] {
     report.trust.situationCounts && situationRow(report.trust.situationCounts),
     ...ownTestRows(report.ownTests),
     ...newSettingLines(report).map((text): TrustRow => ({label: 'this change', text, tone: 'warn'})),
-    ...fixLines(report.fixed ?? []).map(
-      (text): TrustRow => ({label: 'this change', text, tone: 'good', isAlwaysShown: true}),
-    ),
+    ...fixRows(report.fixed ?? []),
     ...(report.trust.changedLines === undefined ? [] : changedLineRows(report.trust.changedLines)),
     ...(report.differential === undefined ? [] : differentialRows(report.differential)),
     ...(report.trust.experiments === undefined ? [] : experimentRows(report.trust.experiments)),
