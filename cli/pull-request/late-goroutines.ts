@@ -3,7 +3,7 @@
 
 import {InputError} from '../../base/input-error.ts';
 import {inspectProgram} from '../../cluster/engines/binary/program-file.ts';
-import type {FindLate, PassingTests} from '../../commands/pull-request/own-tests/own-tests.ts';
+import type {FindLate, Late, PassingTests} from '../../commands/pull-request/own-tests/own-tests.ts';
 import {testArgumentsOf} from '../../commands/stress/binary-arguments.ts';
 import type {Flake, TestSearch} from '../../commands/stress/flake-search.ts';
 import {type StressRequest, stressTests} from '../../commands/stress/stress.ts';
@@ -46,7 +46,7 @@ async function stress(
   );
 }
 
-async function lateIn(tests: PassingTests, timeMs: number, options: Options): Promise<Map<string, string>> {
+async function lateIn(tests: PassingTests, timeMs: number, options: Options): Promise<Late> {
   const {diff, threadCount, signal} = options;
   const flakes: [string, Flake][] = [];
   const seeds = {first: 1, last: SEED_COUNT};
@@ -70,7 +70,7 @@ async function lateIn(tests: PassingTests, timeMs: number, options: Options): Pr
     const last = same?.completeCount === 0 && same.failedCounts.size === 0 ? await tryWithChange({seeds}) : same;
     if (last !== undefined && last.runCount > 0 && last.failedCounts.size === 0) late.set(name, conditionOf(flake));
   }
-  return late;
+  return {conditions: late};
 }
 
 export const lateFinder =
@@ -83,8 +83,7 @@ export const lateFinder =
       all.push(
         await lateIn(tests, timeMs, options).catch((error: unknown) => {
           if (!(error instanceof InputError)) throw error;
-          options.say(`warning: no delays were tried: ${error.message}`);
-          return new Map<string, string>();
+          return {conditions: new Map<string, string>(), obstacle: error.message};
         }),
       );
     return all;

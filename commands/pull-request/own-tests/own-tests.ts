@@ -28,8 +28,14 @@ export interface PassingTests {
   readonly withoutChange: string;
 }
 
-/** By the name of each test that fails without the change if goroutines are late: which are. */
-export type FindLate = (packages: readonly PassingTests[], isShown: boolean) => Promise<ReadonlyMap<string, string>[]>;
+export interface Late {
+  /** By the name of each test that fails without the change if goroutines are late: which are. */
+  readonly conditions: ReadonlyMap<string, string>;
+  /** Why no delays could be tried. */
+  readonly obstacle?: string;
+}
+
+export type FindLate = (packages: readonly PassingTests[], isShown: boolean) => Promise<Late[]>;
 
 interface Options {
   readonly out: string;
@@ -92,8 +98,10 @@ export class OwnTests {
     const late = packages.length === 0 ? [] : await findLate(packages, withVerdict('fails-without').length > 0);
     for (const [at, [, own]] of groups.entries())
       for (const test of own) {
-        const detail = late[at]?.get(test.name);
+        const [detail, obstacle] = [late[at]?.conditions.get(test.name), late[at]?.obstacle];
         if (detail !== undefined) verdicts.set(test, {verdict: 'fails-if-late', detail});
+        else if (obstacle !== undefined && verdicts.get(test)?.verdict === 'passes-without')
+          verdicts.set(test, {verdict: 'passes-without', detail: `no delays were tried, because ${obstacle}`});
       }
     return [...verdicts].map(([test, verdict]) => ({...test, ...verdict}));
   }
