@@ -40,7 +40,16 @@ import type {PullRequestArguments} from './pull-request-arguments.ts';
 const USUAL_TIME = '3m';
 const TABLE_FILE = 'table.md';
 /** Each review gets these as they were given. */
-const PASSED_ON = ['--build', '--built', '--time', '--seeds', '--id', '--stop-after', '--min-runs', '--jobs'] as const;
+const PASSED_ON = {
+  '--build': 'build',
+  '--built': 'built',
+  '--time': 'time',
+  '--seeds': 'seeds',
+  '--id': 'id',
+  '--stop-after': 'stopAfter',
+  '--min-runs': 'minRuns',
+  '--jobs': 'jobs',
+} as const satisfies Record<string, keyof PullRequestArguments>;
 const OTHERS = ['--heads', '--base', '--out', '--json', '--shard', '--state', '--accept', '--binary'] as const;
 
 interface Job {
@@ -50,7 +59,7 @@ interface Job {
 
 function requireOptions({build, typed = []}: PullRequestArguments): void {
   if (build === undefined) throw new InputError('--heads: give your command that builds etcd with --build COMMAND');
-  const other = typed.find((name) => ![...PASSED_ON, ...OTHERS].some((one) => one === name));
+  const other = typed.find((name) => ![...Object.keys(PASSED_ON), ...OTHERS].some((one) => one === name));
   if (other !== undefined) throw new InputError(`${other} and --heads cannot be combined; review that change alone`);
 }
 
@@ -59,9 +68,8 @@ async function reviewOf(
   names: readonly string[],
   given: PullRequestArguments,
 ): Promise<{words: string[]; files: string[]}> {
-  const {build, built, seeds, id, stopAfter, minRuns, jobs, state, accept} = given;
-  const time = given.time ?? (seeds === undefined ? USUAL_TIME : undefined);
-  const values = [build, built, time, seeds, id, stopAfter, minRuns, jobs];
+  const {seeds, state, accept} = given;
+  const values = {...given, time: given.time ?? (seeds === undefined ? USUAL_TIME : undefined)};
   // A sandbox has no network, so a release is downloaded here.
   const older = (await buildsAt(given.binary ?? [], '--binary')).map(([, {file}]) => resolve(file));
   // A state can describe vulnerabilities, so strangers' code sees only one that the user has named.
@@ -69,7 +77,9 @@ async function reviewOf(
   const paths = Object.entries(named).flatMap(([option, path]) => (path ? [{option, path: resolve(path)}] : []));
   const words = [
     ...names,
-    ...PASSED_ON.flatMap((option, at) => (values[at] === undefined ? [] : [`${option}=${values[at]}`])),
+    ...Object.entries(PASSED_ON).flatMap(([option, key]) =>
+      values[key] === undefined ? [] : [`${option}=${values[key]}`],
+    ),
     ...older.map((file) => `--binary=${file}`),
     ...paths.map(({option, path}) => `${option}=${path}`),
   ];

@@ -16,12 +16,21 @@ export interface BuildFolder {
 /** Commands that build on one machine at the same time. */
 const FOLDERS_MAX = 64;
 
+const nameOf = (number: number): string => `etcdsim-build-${number}`;
+const WORK = 'work';
+
+/** The folder of a command that is the only one to use `temporary`. */
+export const firstBuildFolder = (temporary: string): string => join(temporary, nameOf(1), WORK);
+
+/** The checkout in a build folder. */
+export const treeIn = (folder: string): string => join(folder, 'etcd');
+
 /** Throws InputError. */
 export async function takeBuildFolder(): Promise<BuildFolder> {
   let failure: unknown;
   for (let number = 1; number <= FOLDERS_MAX; number++) {
     try {
-      return await take(join(realpathSync(tmpdir()), `etcdsim-build-${number}`));
+      return await take(join(realpathSync(tmpdir()), nameOf(number)));
     } catch (error) {
       failure = error;
     }
@@ -36,7 +45,7 @@ async function take(locked: string): Promise<BuildFolder> {
   if (!found.isDirectory() || found.uid !== process.getuid?.() || (found.mode & 0o077) !== 0)
     throw new Error(`${locked} is not private`);
   const release = await lockFolder(locked);
-  const path = join(locked, 'work');
+  const path = join(locked, WORK);
   const empty = (): void => rmSync(path, {recursive: true, force: true, maxRetries: 3});
   // A command that was killed has left its files.
   empty();

@@ -11,7 +11,7 @@ import {askGit, git, withoutRepository} from '../../base/host/git.ts';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import {type BuildFiles, copyBuild} from '../baseline/build-copies.ts';
-import {type BuildFolder, takeBuildFolder} from './build-folder.ts';
+import {type BuildFolder, takeBuildFolder, treeIn} from './build-folder.ts';
 import type {Checkout} from './history.ts';
 
 export interface BuildCommand {
@@ -67,7 +67,7 @@ export class Worktree {
   private constructor(checkout: Checkout, folder: BuildFolder) {
     this.checkout = checkout;
     this.folder = folder;
-    this.tree = join(folder.path, 'etcd');
+    this.tree = treeIn(folder.path);
     process.on('exit', this.close);
   }
 

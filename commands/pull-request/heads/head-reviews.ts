@@ -11,6 +11,7 @@ import {ROOT} from '../../../base/host/package-root.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {type Judged, judged} from '../../../reports/baseline/heads-table.ts';
 import {BUILDS_FOLDER} from '../../../runs/baseline/build-copies.ts';
+import {firstBuildFolder, treeIn} from '../../../runs/bisect/build-folder.ts';
 import {isTestFile} from '../own-tests/changed-tests.ts';
 import {COMPILE_TESTS} from '../own-tests/go-tests.ts';
 import {cloneWith, type Head} from './heads.ts';
@@ -23,7 +24,7 @@ const CLONE = 'etcd';
 /** Beyond the time of its search: for the builds and the Go tests. */
 const SPARE_MS = 30 * 60_000;
 /** Go's cache has the compiled packages under the path at which a review builds them. */
-const BUILD_TREE = '/tmp/etcdsim-build-1/work/etcd';
+const BUILD_TREE = treeIn(firstBuildFolder('/tmp'));
 /** Lists the packages of each module of the programs and their tests. Go then downloads what they import, and executes none of it. */
 const DOWNLOAD = `git reset --quiet --hard
 for file in $(git ls-files '*go.mod' ':!tools' ':!contrib'); do
