@@ -14,6 +14,7 @@ import type {KeyValue, KvStep, Operation, StepResponse} from './operation.ts';
 import {programLogSchema} from './program-log.ts';
 import {placeCodeSchema, situationPartSchema} from './situation-schema.ts';
 import {type AlarmChange, alarmChangeSchema, type DatabaseRoom, databaseRoomSchema} from './space-log.ts';
+import {SYSTEM_NAMES} from './systems.ts';
 import {CLIENT_PACKAGES, INTERMEDIARIES} from './through.ts';
 import type {TimelineEvent} from './timeline.ts';
 import {stackSchema, timelineEventSchema} from './timeline-schema.ts';
@@ -152,6 +153,7 @@ const finding = z.strictObject({
   detail: optional(z.string()),
   reason: optional(z.string()),
   needsNoCertificate: optional(z.boolean()),
+  system: optional(z.enum(SYSTEM_NAMES)),
   linearizations: optional(z.array(z.array(count))),
   stack: optional(z.string()),
   accesses: optional(z.array(z.strictObject({kind: z.enum(['read', 'write']), stack: stackSchema}))),

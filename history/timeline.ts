@@ -23,6 +23,7 @@ const FAULT_FAMILIES = {
   function: 'process',
   stalls: 'process',
   'block-log': 'process',
+  'no-descriptors': 'process',
   'slow-disk': 'disk',
   'stall-disk': 'disk',
   'fsync-error': 'disk',

@@ -38,6 +38,7 @@ describe('plans', () => {
     expect(ofFiles).toEqual([
       'unknown-host',
       'block-log',
+      'no-descriptors',
       'bad-sectors',
       'disk-error',
       'ignored-directory-fsync',

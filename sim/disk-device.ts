@@ -153,21 +153,35 @@ export class DiskDevice {
     if (!this.faults.armed) {
       content.former = undefined;
       content.settle(upTo, undefined, this.outcomes);
-      if (this.options.nameDurability === 'file-too') this.names.commitName(file);
+      this.syncName(file);
       return true;
     }
     const place = this.place('sync', file, 0, 0);
     const failed = this.faults.hit('sync-error', place);
     if (failed !== undefined || this.faults.hit('error', place) !== undefined) {
       this.trace.mark('disk: fsync failed');
-      content.settleFailed(upTo, this.fatesOfFailedSync(failed?.cache ?? 'drawn'), this.outcomes);
+      const cache = this.options.keepsUnwrittenPages ? 'kept' : (failed?.cache ?? 'drawn');
+      content.settleFailed(upTo, this.fatesOfFailedSync(cache), this.outcomes);
       return false;
     }
     if (!this.faults.has('stale-read')) content.former = undefined;
     else content.former ??= new Map();
     content.settle(upTo, this.fates(file), this.outcomes);
-    if (this.options.nameDurability === 'file-too') this.names.commitName(file);
+    this.syncName(file);
     return true;
+  }
+
+  private syncName(file: FileNode): void {
+    const {names, options} = this;
+    if (options.nameDurability === 'file-too') names.commitName(file);
+    else if (options.nameDurability === 'new-file-too') names.commitCreation(file);
+  }
+
+  /** Does close(2) report an error for this file? */
+  closeFails(file: FileNode): boolean {
+    const fails = this.options.failsAtClose && this.faults.hitAnyError(this.place('open', file, 0, 0));
+    if (fails) this.trace.mark('disk: EIO on close');
+    return fails;
   }
 
   /** The operation is no longer under way; false: it was not. */

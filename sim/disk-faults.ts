@@ -168,6 +168,13 @@ export class FaultBoard {
     return undefined;
   }
 
+  /** Does a rule let some operation fail at this place? That is counted as a hit. */
+  hitAnyError(place: DiskPlace): boolean {
+    const armed = this.rules.find((one) => one.rule.kind === 'error' && one.covers(place));
+    if (armed !== undefined) armed.hitCount++;
+    return armed !== undefined;
+  }
+
   isStalled(place: DiskPlace): boolean {
     for (const armed of this.rules) {
       if (armed.rule.kind !== 'stalled' || !armed.covers(place)) continue;

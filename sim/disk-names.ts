@@ -180,6 +180,17 @@ export class NameTree {
     if (this.pending.some((change) => isIn(node, change.node))) this.commit(node, new Set());
   }
 
+  /** The name with which the node was created is durable, and those above it. Renames stay as they are. */
+  commitCreation(node: DiskNode): void {
+    const creations = this.pending.filter((change) => change.from === undefined && isIn(node, change.node));
+    const reusesName = ({sequence, to}: NameChange): boolean =>
+      this.pending.some((one) => one.sequence < sequence && one.from?.name === to?.name);
+    // What has freed a name must be durable before another file has it.
+    if (creations.some(reusesName)) this.commitName(node);
+    else for (const change of creations) applyDurably(change);
+    this.pending = this.pending.filter((change) => !creations.includes(change));
+  }
+
   /** The oldest change that is not durable; 0 when all are. */
   get firstSequence(): number {
     return this.pending[0]?.sequence ?? 0;

@@ -37,10 +37,14 @@ export interface DiskOptions {
    * What makes a new name durable. 'directory-only': syncDirectory() of its directory, as base/env/disk.ts requires.
    * 'file-too': also fsync of the file, and with it all earlier changes in its directory. ext4, XFS and btrfs behave
    * like this, and etcd relies on it: wal.Create never syncs the directory in which it creates the first segment,
-   * snap.Snapshotter never the one of the .snap files, bbolt never the one of the db. In both cases the names of the
-   * parent directories become durable too.
+   * snap.Snapshotter never the one of the .snap files, bbolt never the one of the db. 'new-file-too': fsync of a file covers its
+   * creation, and no other change. In each case the names of the parent directories become durable too.
    */
-  readonly nameDurability: 'directory-only' | 'file-too';
+  readonly nameDurability: 'directory-only' | 'new-file-too' | 'file-too';
+  /** After a failed fsync, processes still read what it has not written, whatever the fault says ("fsyncgate"). */
+  readonly keepsUnwrittenPages: boolean;
+  /** While a fault lets any call for a file fail, a real program cannot close that file without the error either, as on NFS. */
+  readonly failsAtClose: boolean;
   /** A power cut loses all unsynced changes of these files, and keeps those of the others. Absent: it draws what it loses. */
   readonly losesAtPowerCut?: (path: string) => boolean;
 }
@@ -62,6 +66,8 @@ const DISK_DEFAULTS: DiskOptions = {
   sectorsTorn: false,
   metadataReordered: false,
   nameDurability: 'file-too',
+  keepsUnwrittenPages: false,
+  failsAtClose: false,
 };
 
 /** Fills in the defaults, checks, freezes. */

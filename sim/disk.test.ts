@@ -14,6 +14,7 @@ diskLaws(
   (seed) => new SimDiskBench(seed, {nameDurability: 'directory-only'}),
 );
 diskLaws('the state of one instant', (seed) => new SimDiskBench(seed, {writesReordered: false}));
+diskLaws('strict renames', (seed) => new SimDiskBench(seed, {nameDurability: 'new-file-too'}));
 diskLaws('no journal', (seed) => new SimDiskBench(seed, {metadataReordered: true, nameDurability: 'directory-only'}));
 
 /** The marks that some of 100 seeds hit, and how many of the seeds hit each. */

@@ -124,6 +124,12 @@ export class SimDisk {
     return file.file;
   }
 
+  /** Does close(2) report an error for it? The file is closed all the same. */
+  closeFails(file: DiskFile): boolean {
+    assert(file instanceof OpenFile, 'a file of another disk');
+    return this.device.closeFails(file.file);
+  }
+
   /** Undefined: it has no name any more. */
   pathOf(node: DiskNode): string | undefined {
     return this.device.names.pathOf(node);

@@ -2,6 +2,7 @@
 
 import {DEFAULTS} from '../../base/defaults.ts';
 import {SECOND_US} from '../../base/time-units.ts';
+import {cutsPower} from '../../cluster/control/faults/fault-scope.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import {walkPlan} from '../../scenarios/plan/walk-plan.ts';
@@ -90,11 +91,6 @@ export function withLittleTraffic(plan: Plan, operationsPerSecond: number): Plan
 
 export const SLOW_FSYNC_US = 40_000;
 
-const cutsPower = (fault: Fault): boolean =>
-  fault.kind === 'power-off' ||
-  fault.kind === 'power-off-before-fsync' ||
-  ('how' in fault && fault.how === 'power-off');
-
 /** A power cut rarely comes during an fsync of a fast disk. With a slow one, the same failure needs few writes and few seeds. */
 export const withSlowFsync: Change = (plan) =>
   plan.faults.some(cutsPower) && plan.world.fsyncUsMin < SLOW_FSYNC_US
@@ -143,10 +139,13 @@ export const allOf =
 const defaultsOf = (...fields: readonly (keyof Plan['cluster'] & keyof typeof DEFAULTS.cluster)[]): Change =>
   set('cluster', Object.fromEntries(fields.map((field) => [field, DEFAULTS.cluster[field]])));
 
+const onUsualSystem: Change = ({world: {system: _, ...world}, ...plan}) => ({...plan, world});
+
 const SETTINGS: readonly (readonly Change[])[] = [
   lower('traffic', 'keyCount', [1, 2]),
   lower('traffic', 'valueSizeBytes', [8]),
   [set('cluster', {flags: {}})],
+  [onUsualSystem],
   [set('cluster', {bootstrap: 'static'})],
   [defaultsOf('tickMs', 'electionTicks', 'backendBatchLimit')],
   [defaultsOf('snapshotCount', 'snapshotCatchUpEntries')],

@@ -11,6 +11,7 @@ const BY_FAULT: Readonly<Record<string, string>> = {
   'stall-disk': 'a stalled disk',
   'slow-disk': 'a slow disk',
   'block-log': 'a blocked log output',
+  'no-descriptors': 'too many open files',
   'disk-full': 'a full disk',
   'fsync-error': 'a failing fsync',
   'disk-error': 'an I/O error',

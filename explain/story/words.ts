@@ -29,6 +29,7 @@ const FAULTS: Readonly<Record<string, FaultWords>> = {
   stalls: ['stalled goroutines', 'has goroutines that stall', 'have goroutines that stall'],
   'slow-disk': ['slow disk', 'has a slow disk', 'have slow disks'],
   'block-log': ['blocked log', 'has a log that nobody reads', 'have logs that nobody reads'],
+  'no-descriptors': ['lack of descriptors', 'has too many open files', 'have too many open files'],
   'stall-disk': ['disk stall', 'has a disk that does not answer', 'have disks that do not answer'],
   'fsync-error': ['fsync error', 'gets an error from fsync', 'get errors from fsync'],
   'disk-full': ['full disk', 'has a full disk', 'have full disks'],

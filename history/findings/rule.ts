@@ -1,4 +1,5 @@
 // history/findings/rule.ts: what a rule is: one way in which a check can fail, with the facts that show it and the sentence for them.
+import type {System} from '../systems.ts';
 import type {Independence} from './checks/check.ts';
 import type {CheckName} from './checks.ts';
 import type {RaceAccess} from './race-report.ts';
@@ -36,6 +37,8 @@ export interface Subject {
   readonly reason?: string | undefined;
   /** A caller of a TLS listener has caused it, or could have, before any certificate was accepted. */
   readonly needsNoCertificate?: boolean | undefined;
+  /** The same run does not fail in this way on the usual system. */
+  readonly system?: System | undefined;
 }
 
 /** Facts that are numbers, and facts that are names. */

@@ -28,6 +28,7 @@ export type Identity = Pick<
   | 'program'
   | 'accesses'
   | 'needsNoCertificate'
+  | 'system'
 >;
 
 const LISTED_FRAMES_MAX = 12;
@@ -49,9 +50,10 @@ export function identityOf({
   program,
   accesses,
   needsNoCertificate,
+  system,
 }: Identity): Identity {
   const fields = {step, rpc, expectation, error, detail, reason, watch, excuse, member, program, needsNoCertificate};
-  const known = Object.entries(fields).filter(([, value]) => value !== undefined);
+  const known = Object.entries({...fields, system}).filter(([, value]) => value !== undefined);
   const innermost = accesses?.map(({kind, stack}) => ({kind, stack: stack.slice(0, LISTED_FRAMES_MAX)}));
   return {rule, check, message, ...Object.fromEntries(known), ...(innermost && {accesses: innermost})};
 }
@@ -71,11 +73,11 @@ const joined = (...parts: readonly (string | undefined)[]): string => parts.filt
 
 /** The signature without the detail. Users' accept files have hashes of it, so that of a released rule never changes. */
 export function outlineOf(finding: Identity): string {
-  const {check, rule, program, step, expectation, excuse} = finding;
+  const {check, rule, system, program, step, expectation, excuse} = finding;
   // The message of a failed simulator is the error that it threw.
   const thrown = check === 'simulator' ? finding.message : assertionOf(finding);
   if (thrown !== undefined) return joined(check, masked(thrown));
-  return joined(check, rule, program, step, expectation, excuse, errorOf(finding));
+  return joined(check, rule, program, system, step, expectation, excuse, errorOf(finding));
 }
 
 /** Also tells apart the failures of one rule. */
@@ -127,7 +129,7 @@ export function symptomOf(finding: Identity): string {
   if (isWrongData(finding)) return 'wrong data';
   // A plan with fewer steps can show the same failure in another one.
   if (checkNamed(check).isBroad || isIndependent(finding))
-    return signatureOf({...finding, step: undefined, excuse: undefined});
+    return signatureOf({...finding, step: undefined, excuse: undefined, system: undefined});
   return joined(check, watch === undefined ? undefined : 'watch', /^\D*/.exec(error)?.[0]);
 }
 

@@ -12,7 +12,7 @@ import type {RuleName} from './rules.ts';
 import {SEVERITIES, type Severity} from './severities.ts';
 
 export type Ranked = Blamed &
-  Pick<Finding, 'check' | 'rule' | 'message' | 'error' | 'expectation' | 'reason' | 'needsNoCertificate'>;
+  Pick<Finding, 'check' | 'rule' | 'message' | 'error' | 'expectation' | 'reason' | 'needsNoCertificate' | 'system'>;
 
 /** For the checks that the table below does not list. The rules of raft are `hidden`. */
 const BY_HARM: Readonly<Record<Harm, Severity>> = {
@@ -119,6 +119,7 @@ export function severityOf(finding: Ranked): Severity {
   if (ofRule === 'security' || lacksRefusal(finding)) return 'security';
   if (BEST_EFFORT.includes(componentOf(finding)) || isWarning(finding)) return 'minor';
   if (finding.needsNoCertificate === true) return 'security';
+  if (finding.system !== undefined) return 'minor';
   if (FAILS_WITH_ERROR.includes(finding.rule) && finding.error !== undefined) return 'availability';
   return ofRule ?? severityOfCheck(finding.check);
 }

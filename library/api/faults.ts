@@ -48,6 +48,7 @@ export interface SimpleFault {
    * - `unknown-host`: the member's host name does not resolve. Open connections stay. Not in real time.
    * - `stall-disk`: disk operations wait until the end. Not in real time.
    * - `block-log`: nobody reads the member's log, so each goroutine that logs waits. Only with `--binary`.
+   * - `no-descriptors`: accept, open and socket fail with EMFILE. Only with `--binary`.
    * - `fsync-error`: fsync fails with EIO, so etcd exits. Not in real time.
    * - `disk-full`: writes fail with ENOSPC, so etcd exits. Not in real time.
    * - `ignored-directory-fsync`: fsync of a directory succeeds but does nothing, so a power cut may remove new names. Not in real time.
@@ -61,6 +62,7 @@ export interface SimpleFault {
     | 'unknown-host'
     | 'stall-disk'
     | 'block-log'
+    | 'no-descriptors'
     | 'fsync-error'
     | 'disk-full'
     | 'ignored-directory-fsync';

@@ -18,6 +18,11 @@ export const withoutPreamble = (error: string): string => error.replace(PREAMBLE
 export function titleOf(finding: Identity, scenario: string, told?: string): string {
   // Its detail is only an alias.
   if (finding.rule === 'withheld') return guaranteeOf(finding).title;
+  const {system, ...usual} = finding;
+  if (system !== undefined) {
+    const prefix = `Only with ${system}: `;
+    return `${prefix}${titleOf(usual, scenario, told?.startsWith(prefix) ? told.slice(prefix.length) : told)}`;
+  }
   if (isSeenThrough(finding)) {
     const {program, ...plain} = finding;
     const prefix = `${program}: `;

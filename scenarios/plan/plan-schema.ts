@@ -18,6 +18,7 @@ import {withCloudConfig} from '../../cluster/setup/cloud-config.ts';
 import {DRAWN_US_MAX, HOUR_US, MEMBERS_MAX, oneIn, TIME_US_MAX, whole} from '../../cluster/setup/limits.ts';
 import {releaseSchema, stepSchema} from '../../cluster/setup/steps/steps.ts';
 import {exemptionsSchema} from '../../history/exemptions.ts';
+import {SYSTEM_NAMES} from '../../history/systems.ts';
 import {compareReleases, releaseOf} from '../../server-core/release/release.ts';
 import {normalizeHistory} from '../operations/histories.ts';
 
@@ -98,6 +99,10 @@ const world = z.strictObject({
     .describe(
       'a power cut loses all unsynced changes of these kinds of files, and keeps the others; by default, each one draws what it loses',
     ),
+  system: z
+    .enum(SYSTEM_NAMES)
+    .optional()
+    .describe('the machines do something that POSIX allows, and that Linux on a local disk seldom does'),
 });
 
 export const planSchema = z.strictObject({

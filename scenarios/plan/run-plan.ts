@@ -29,14 +29,17 @@ import type {PlanOverride} from '../../history/overrides.ts';
 import {FIRST_PLANNED_CLIENT} from '../../history/program-log.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {RUN_RECORD_FORMAT, RUN_RECORD_VERSION} from '../../history/run-record.ts';
+import type {System} from '../../history/systems.ts';
 import {verdictOf, withoutAccepted} from '../../history/verdict.ts';
 import {WALL_EPOCH_US} from '../../sim/clock.ts';
+import type {DiskOptions} from '../../sim/disk.ts';
 import type {TraceLine} from '../../sim/trace.ts';
 import type {World} from '../../sim/world.ts';
 import {undrawnTraffic} from '../search/undrawn.ts';
 import {runDiscoveryCluster, startProxy} from './discovery-cluster.ts';
 import {examined} from './examination.ts';
 import {checkpointsOf} from './lease-checkpoints.ts';
+import {withNeededSystem} from './other-system.ts';
 import type {Plan} from './plan.ts';
 import {releasesOf} from './plan.ts';
 import {Run} from './run.ts';
@@ -94,6 +97,15 @@ export interface RunOutcome {
 
 /** Runs a plan in the simulation to its end and judges it. Throws InputError if its binaries cannot run it. */
 export function runPlan(plan: Plan, options: RunOptions): RunOutcome {
+  const outcome = runOnce(plan, options);
+  // The observers of the run must not see a second one.
+  const {seed, plant, overrides, engine, fixes = [], lastPhase} = options;
+  const unobserved = (usual: Plan): RunRecord =>
+    runOnce(usual, {seed, plant, overrides, engine, fixes, lastPhase}).record;
+  return {...outcome, record: withNeededSystem(outcome.record, plan, unobserved)};
+}
+
+function runOnce(plan: Plan, options: RunOptions): RunOutcome {
   const problem = setupProblemOf(plan, options.engine ?? virtualEngineOf(options));
   if (problem !== undefined) throw problem;
   const port = simulatedClusterOf(plan, options);
@@ -200,6 +212,13 @@ function playSimulated<T>(phases: Phases<T>, {sim}: SimulatedCluster, mayContinu
   }
 }
 
+const DISKS: Partial<Readonly<Record<System, Partial<DiskOptions>>>> = {
+  'strict-disk': {nameDurability: 'directory-only'},
+  'strict-renames': {nameDurability: 'new-file-too'},
+  'kept-cache': {keepsUnwrittenPages: true},
+  'failing-close': {failsAtClose: true},
+};
+
 /** The simulated world of a plan. */
 function simulatedClusterOf(
   {cluster, world, faults, experiments, tls}: Plan,
@@ -207,7 +226,7 @@ function simulatedClusterOf(
   more: Pick<SimulatedOptions, 'isMetered' | 'isObserved'> = {},
 ): SimulatedCluster {
   const syncUsMax = world.fsyncUsMin + world.fsyncUsSpread;
-  const {powerCutLoses} = world;
+  const {powerCutLoses, system} = world;
   const chosen = engine ?? virtualEngineOf({overrides});
   const programTls = clientOf(chosen)?.tls;
   return new SimulatedCluster({
@@ -234,7 +253,9 @@ function simulatedClusterOf(
       syncUsMax,
       slowSyncUsMax: Math.max(50_000, syncUsMax),
       ...(powerCutLoses && {losesAtPowerCut: (path) => powerCutLoses.includes(roleOf(path))}),
+      ...(system && DISKS[system]),
     },
+    hasCoarseClock: system === 'coarse-clock',
     walSegmentBytes: cluster.walSegmentBytes,
     goVariables: {...cluster.goVariables, ...cluster.loweredLimits},
     // Stored records of other plans must keep their digests.

@@ -84,7 +84,7 @@ describe('over many seeds', () => {
     expect(entries.map(([name]) => name).filter((name) => !used.has(name))).toEqual([]);
     const direct = plans.filter(({through}) => through === undefined);
     // A blocked log comes only in its own situation.
-    const kinds = [...Object.keys(FAULTS), 'block-log'];
+    const kinds = [...Object.keys(FAULTS), 'block-log', 'no-descriptors'];
     expect(new Set(direct.flatMap(({faults}) => faults.map(({kind}) => kind)))).toEqual(new Set(kinds));
     const usual = plans.map(({subset}) => subset.filter((name) => SITUATIONS[name]?.comesLast !== true));
     expect(Math.max(...usual.map(({length}) => length))).toBeLessThanOrEqual(12);

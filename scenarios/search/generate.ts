@@ -35,6 +35,7 @@ import {withRudeConnections} from './space/rudeness.ts';
 import type {Need} from './space/scene.ts';
 import {Script} from './space/script.ts';
 import {SITUATIONS, type SituationName} from './space/situations.ts';
+import {withSystem} from './space/systems.ts';
 import {isFault, named, sent, type Timed} from './space/targets.ts';
 import {withTlsForSome} from './space/tls.ts';
 import {callDrawer, setUpUsers, TOPICS, type TopicName} from './space/topics.ts';
@@ -262,5 +263,5 @@ export function generatePlan(base: Plan, mix: ListedMix, frame: Frame, random: R
   const secured = withTlsForSome(flagged, engine, random.stream('tls'));
   const rude =
     mix.hasIntermediaries === true ? withRudeConnections(secured, engine, random.stream('rudeness')) : secured;
-  return withExamination(rude, random.stream('examination'));
+  return withExamination(withSystem(rude, engine, random.stream('system')), random.stream('examination'));
 }

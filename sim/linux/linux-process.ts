@@ -60,7 +60,7 @@ import {SharedMemory} from './tracing/shared-memory.ts';
 import {ENDED, type Handler, NATIVE, Thread} from './tracing/thread.ts';
 import type {Tracee} from './tracing/tracee.ts';
 import {Breakpoints} from './traps/breakpoints.ts';
-import {isFailedCall} from './traps/file-errors.ts';
+import {isFailedCall, withoutDescriptor} from './traps/file-errors.ts';
 import {failpointIn, withReportedFailpoints} from './traps/gofail.ts';
 import {trapsAtCall} from './traps/trap-action.ts';
 
@@ -194,7 +194,8 @@ class SupervisedProcess implements Supervision {
     const needsJitter = needsClockJitter(spec.path, spec.variables?.['GODEBUG']);
     const isSteady = machine.kernel.version !== 1 && !needsJitter;
     process.drawsByTime = isSteady;
-    this.clock = new ProcessClock(env.clock, this.memory.clockPage, isSteady ? machine.entropy : undefined);
+    const entropy = isSteady ? machine.entropy : undefined;
+    this.clock = new ProcessClock(env.clock, this.memory.clockPage, entropy, spec.hasCoarseClock === true);
     this.tickPhaseUs = isSteady ? env.random.below(TICK_US) : 0;
     this.monitor = new GoMonitor(machine.kernel, isSteady && spec.savesWakeUps === true);
     const output = new Output((text) => {
@@ -302,7 +303,9 @@ class SupervisedProcess implements Supervision {
       if (isVisible) spec.onOutput?.(this.machine.kernel.nowUs, call);
       const outcome = isFailedCall(thread, call)
         ? E.IO
-        : (HANDLERS[call]?.(thread, thread.args) ?? unsupported(thread, `system call ${nameOfCall(call)}`));
+        : (withoutDescriptor(thread, call) ??
+          HANDLERS[call]?.(thread, thread.args) ??
+          unsupported(thread, `system call ${nameOfCall(call)}`));
       // A call that waits can change its descriptor both before and after other threads run.
       if (typeof outcome !== 'number') prepared?.outdate(fd);
       result = typeof outcome === 'number' ? outcome : yield* outcome;

@@ -113,7 +113,9 @@ export interface LinuxSpec {
   /** The program asked for something that the supervisor does not emulate, and got an error. */
   unsupported?(what: string): void;
   /** A call has returned an error of the disk, such as EIO. */
-  diskFailed?(code: DiskFaultCode): void;
+  diskFailed?(code: DiskFaultCode | 'EMFILE'): void;
+  /** What takes no virtual time lasts 0 ns by its clock, and not a few. */
+  readonly hasCoarseClock?: boolean | undefined;
 }
 
 /** A thread, as other threads see it. */

@@ -107,10 +107,10 @@ function onMachines(fault: Exclude<Fault, ClientFault>, targets: Targets, scene:
       const drains = machinesOf(targets, port).map(({log}) => log.block());
       return {detail: 'its log is not read', lift: () => releaseAll(drains)};
     }
+    case 'no-descriptors':
+      return exhaustDescriptors(targets, scene);
     case 'fsync-error':
-      // The page cache drops the data that was not written. If a kernel keeps it, etcd starts again on pages that the
-      // next power cut removes ("fsyncgate"): a WAL with a gap, which etcd correctly rejects. The fault atlas limits
-      // such damage.
+      // The page cache drops the data that was not written, except on the system `kept-cache`.
       return stopsServer(targets, {kind: 'sync-error', cache: 'dropped'}, 'fsync fails with EIO', scene);
     case 'disk-full':
       return stopsServer(targets, {kind: 'full', capacityBytes: 0}, 'no room left', scene);
@@ -211,6 +211,19 @@ function onFiles(targets: Targets, rule: DiskFaultRule, detail: string, {port, m
     }
   };
   return {detail, lift};
+}
+
+function exhaustDescriptors(targets: Targets, {port, members}: FaultScene): Effect {
+  const lifts = machinesOf(targets, port).map(({name, descriptorLimit: limit}) => {
+    const [release, earlierHits] = [members.bringBack(name), limit.hitCount];
+    limit.faultCount++;
+    return () => {
+      limit.faultCount--;
+      if (limit.hitCount === earlierHits) noteIdleFault(port, 'no-descriptors: no call needed a descriptor', name);
+      release();
+    };
+  });
+  return {detail: 'accept, open and socket fail with EMFILE', lift: () => releaseAll(lifts)};
 }
 
 function damageSectors(

@@ -19,6 +19,7 @@ const NEEDS: Readonly<Record<Fault['kind'], FaultNeed>> = {
   'slow-disk': 'machines',
   'stall-disk': 'machines',
   'block-log': 'functions',
+  'no-descriptors': 'functions',
   'fsync-error': 'machines',
   'disk-full': 'machines',
   'bad-sectors': 'machines',
@@ -65,6 +66,7 @@ export function obstacleTo(fault: WantedFault, engine: Engine): string | undefin
   if (need === 'inside' || need === 'raft')
     return `waiting for the state '${fault.when?.state}' needs the model, seen from inside`;
   if (fault.kind === 'block-log') return 'a blocked log needs --binary';
+  if (fault.kind === 'no-descriptors') return 'a lack of descriptors needs --binary';
   if (need === 'functions') return 'a fault at a Go function needs --binary';
   if (need === 'failpointErrors') return 'a failpoint that returns an error needs the model';
   if (need === 'failpoints' && engine.clock === 'virtual') return 'failpoints need a binary that was built with gofail';

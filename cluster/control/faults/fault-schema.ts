@@ -69,6 +69,7 @@ export const faultSchema = z.discriminatedUnion('kind', [
   fault('slow-disk').describe('disk operations take factor times as long'),
   fault('stall-disk').describe('disk operations wait for its end'),
   fault('block-log').describe('nobody reads the log of a binary, so each goroutine that logs waits for its end'),
+  fault('no-descriptors').describe('a binary has too many open files: accept, open and socket fail with EMFILE'),
   fault('fsync-error').describe('fsync fails with EIO, so etcd exits; restarted after durationUs'),
   fault('disk-full').describe('writes fail with ENOSPC, so etcd exits; restarted after durationUs'),
   fault('bad-sectors').describe(

@@ -29,6 +29,7 @@ const TRAITS: Readonly<Record<Fault['kind'], Traits>> = {
   'slow-disk': {scope: 'anything', keepsPageCache: true},
   'stall-disk': {scope: 'anything', keepsPageCache: true},
   'block-log': {scope: 'anything', keepsPageCache: true},
+  'no-descriptors': {scope: 'anything', keepsPageCache: true},
   'fsync-error': {scope: 'anything'},
   'disk-full': {scope: 'anything'},
   'bad-sectors': {scope: 'etcd'},
@@ -67,3 +68,8 @@ export const ONLY_FOR_MEMBERS = kindsFor('raft messages', 'etcd');
 export const KEEP_PAGE_CACHE = kindsWith(({keepsPageCache}) => keepsPageCache === true);
 
 export const INSTANT_FAULTS: readonly string[] = kindsWith(({isInstant}) => isInstant === true);
+
+export const cutsPower = (fault: Fault): boolean =>
+  fault.kind === 'power-off' ||
+  fault.kind === 'power-off-before-fsync' ||
+  ('how' in fault && fault.how === 'power-off');

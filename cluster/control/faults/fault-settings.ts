@@ -93,6 +93,7 @@ export const FAULT_SETTINGS = {
   'slow-disk': {factor: setting(whole(1, 10_000), 100)},
   'stall-disk': {},
   'block-log': {},
+  'no-descriptors': {},
   'fsync-error': {},
   'disk-full': {},
   'bad-sectors': {file: dataFile, damage: setting(z.enum(SECTOR_DAMAGES), 'corrupt'), oneIn: odds},

@@ -174,6 +174,7 @@ export class BinaryProgram implements MemberProgram {
       onOutput: runView && ((atUs, call) => runView.output(name, atUs, call)),
       isOneOfMany: given.initialCluster.length > MEMBERS_WITH_FULL_HEAP,
       savesWakeUps: options.savesWakeUps,
+      hasCoarseClock: options.hasCoarseClock,
       isMetered: options.isMetered,
       keepsAllCores: options.keepsAllCores,
       ignoresSyncs: options.defects?.acknowledgeBeforeFsync === true,

@@ -21,8 +21,8 @@ export function lastWordsIn(log: string): string {
   return (lines.find((line) => ENDING.test(line)) ?? lines.at(-1) ?? '').slice(0, LINE_SIZE_MAX);
 }
 
-/** Go's texts for EIO and ENOSPC, and what bbolt makes of a meta page that it cannot read (getPageSize). */
-const DISK_ERROR = /input\/output error|no space left on device|invalid database/;
+/** Go's texts for EIO, ENOSPC and EMFILE at a file, and what bbolt makes of a meta page that it cannot read (getPageSize). */
+const DISK_ERROR = /input\/output error|no space left on device|(?<!accept4: )too many open files|invalid database/;
 
 /**
  * Has a disk error caused the exit of a process that had received one? Its last words must say so, because etcd survives

@@ -20,6 +20,8 @@ export interface SimulatedOptions extends WorldOptions {
   readonly engine?: VirtualEngine | undefined;
   readonly exemptions?: Exemptions | undefined;
   readonly disk?: Partial<DiskOptions>;
+  /** For binaries: see LinuxSpec. */
+  readonly hasCoarseClock?: boolean;
   /** Files that flags such as --auth-token name, by path. */
   readonly keyFiles?: ReadonlyMap<string, Uint8Array>;
   /** Size of a WAL segment; etcd has no flag for it. */

@@ -29,6 +29,7 @@ const NOT_DRAWN = {
   'bad-sectors': 'raft tolerates only limited damage; lying-disks draws it within that limit',
   'ignored-directory-fsync': 'as bad-sectors',
   'block-log': 'it acts only if something makes the member log, so the situation `blocked log` has it',
+  'no-descriptors': 'it acts only if somebody connects, so the situation `no descriptors` has it',
   'unknown-host': 'members keep their connections, so it is a partition that needs another fault first',
 } as const;
 

@@ -1,5 +1,5 @@
-// scenarios/search/space/process-situations.ts: situations that only a real process has: its files cannot be read, its log is
-// blocked, or its start or its exit takes time.
+// scenarios/search/space/process-situations.ts: situations that only a real process has: its files cannot be read, it has
+// no descriptors, its log is blocked, or its start or its exit takes time.
 
 import {SECOND_US} from '../../../base/time-units.ts';
 import type {PlannedCall} from '../../../cluster/clients/requests/request-schema.ts';
@@ -43,6 +43,18 @@ export function failingReads(scene: Scene): Episode {
   const start: Fault[] = file === 'db' ? [] : [{kind: 'kill', atUs: 1_000, durationUs: 1_000, target: member}];
   const moves = [fault, ...start, sent(2_000, member, [...random.shuffle(works), ...scene.calls(2)])];
   return {moves, lengthUs: lengthUs + RETURN_US};
+}
+
+/** Peers and clients connect again while the member can accept none of them. */
+export function noDescriptors(scene: Scene): Episode {
+  const {random} = scene;
+  const member = named(scene.member());
+  const lengthUs = anyScale(random, 50_000, 200_000);
+  const faults: Fault[] = [
+    {kind: 'no-descriptors', atUs: 0, durationUs: lengthUs, target: member},
+    {kind: 'reset-connections', atUs: 1_000, durationUs: 0, target: member},
+  ];
+  return {moves: [...faults, sent(2_000, member, scene.calls(3))], lengthUs: lengthUs + RETURN_US};
 }
 
 /**

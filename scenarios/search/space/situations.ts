@@ -17,7 +17,7 @@ import {anyFailpoint, crashAtEach, overtakeEach, slowPlaces} from './failpoints.
 import {busyClients, longHistory, manyKeys, shortLease, slowReader} from './loads.ts';
 import {loseMessages} from './losses.ts';
 import {PROCEDURES} from './procedures.ts';
-import {blockedLog, earlyShutdown, failingReads, slowExit, tornChanges} from './process-situations.ts';
+import {blockedLog, earlyShutdown, failingReads, noDescriptors, slowExit, tornChanges} from './process-situations.ts';
 import type {Entry, Episode, Scene, Situation} from './scene.ts';
 import {STATES} from './states.ts';
 import {WORKS} from './works.ts';
@@ -55,6 +55,7 @@ const TIMED = {
   'many keys': {percent: 2, needs: ['room'], comesOnce: true, draw: manyKeys},
   'late message': {percent: 12, needs: ['peers'], draw: lateMessage},
   'failing reads': {...OF_PROCESS, percent: 10, draw: failingReads},
+  'no descriptors': {...OF_PROCESS, percent: 12, draw: noDescriptors},
   'blocked log': {...OF_PROCESS, needs: ['binary', 'peers'], percent: 12, draw: blockedLog},
   'many watches': {...CROWD, percent: 12, draw: manyWatches},
   'many waiters': {...CROWD, percent: 5, draw: manyWaiters},

@@ -156,9 +156,11 @@ export const DESCRIPTOR_CALLS: Handlers = {
     offset < 0 ? E.INVAL : onDisk(thread, to.writeAt(offset, take(thread, from, length))),
   ),
   close: on(Descriptor, (descriptor, {process}, [fd]) => {
+    const fails = descriptor instanceof OpenFile && process.machine.disk.closeFails(descriptor.file);
     descriptor.close();
     process.descriptors[fd | 0] = undefined;
-    return 0;
+    if (fails) process.spec.diskFailed?.('EIO');
+    return fails ? E.IO : 0;
   }),
   lseek: on(Descriptor, (target, thread, [, offset, whence]) => {
     if (!(target instanceof Seekable)) return thread.process.spec.isFullMachine === true ? E.SPIPE : E.INVAL;

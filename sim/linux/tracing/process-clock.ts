@@ -29,9 +29,12 @@ export class ProcessClock implements Counter {
   private stopsAtReadings = false;
   /** Undefined: the clock ticks with each reading. */
   private readonly entropy: Random | undefined;
+  /** How early the first reading of a moment is. */
+  private readonly lagNs: number;
 
   /** `entropy`: for a steady clock, which also gives Go's runtime the random numbers of each moment. */
-  constructor(machine: Clock, page: NativeMemory, entropy: Random | undefined) {
+  constructor(machine: Clock, page: NativeMemory, entropy: Random | undefined, isCoarse: boolean) {
+    this.lagNs = isCoarse ? 0 : STEP_NS - 1;
     this.machine = machine;
     this.page = page;
     this.entropy = entropy;
@@ -79,7 +82,7 @@ export class ProcessClock implements Counter {
     const readings = stopsAtReadings ? 0 : QUANTUM_READINGS[entropy === undefined ? 'ticking' : 'steady'];
     setWord(page.ints, CLOCK.now, shownUs * 1_000);
     setWord(page.ints, CLOCK.limit, shownUs * 1_000 + readings * STEP_NS);
-    if (entropy !== undefined && shownUs !== this.shownUs) setWord(page.ints, CLOCK.lag, STEP_NS - 1);
+    if (entropy !== undefined && shownUs !== this.shownUs) setWord(page.ints, CLOCK.lag, this.lagNs);
     this.shownUs = shownUs;
     this.stopsAtReadings = stopsAtReadings;
     if (entropy === undefined) return;

@@ -1,4 +1,7 @@
-// sim/linux/traps/file-errors.ts: lets a trap see each system call on a file, with its stack, and make it fail.
+// sim/linux/traps/file-errors.ts: lets a trap see each system call on a file, with its stack, and make it fail. Also
+// fails the calls that need a descriptor, while the machine has none.
+import type {Fiber} from '../../../base/env/fiber.ts';
+import {E} from '../calls/abi.ts';
 import {OnDisk} from '../descriptors/files.ts';
 import {framesOf} from '../executable/go-table.ts';
 import {nameOfCall, numbersOf} from '../processors/processors.ts';
@@ -28,3 +31,22 @@ export function isFailedCall(thread: Thread, call: number): boolean {
   spec.diskFailed?.('EIO');
   return true;
 }
+
+const OPENING = numbersOf('open', 'openat');
+const NEEDING_DESCRIPTOR = [...OPENING, ...numbersOf('accept4', 'socket')];
+/** A program can repeat the call without a pause, and would otherwise never reach the end of the fault. */
+const REFUSAL_US = 1_000;
+
+function* refuse(thread: Thread, call: number): Fiber<number> {
+  const {machine, monitor, spec} = thread.process;
+  machine.descriptorLimit.hitCount++;
+  if (OPENING.includes(call)) spec.diskFailed?.('EMFILE');
+  yield* monitor.during(thread.block(REFUSAL_US));
+  return E.MFILE;
+}
+
+/** The result of a call that fails with EMFILE; undefined: it does not. */
+export const withoutDescriptor = (thread: Thread, call: number): Fiber<number> | undefined =>
+  thread.process.machine.descriptorLimit.faultCount > 0 && NEEDING_DESCRIPTOR.includes(call)
+    ? refuse(thread, call)
+    : undefined;

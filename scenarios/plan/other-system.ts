@@ -1,0 +1,34 @@
+// scenarios/plan/other-system.ts: judges a run on one of the systems of history/systems.ts.
+// Guarantee: a finding names the system only if the same plan and seed lack that failure on the usual one.
+import type {Finding} from '../../history/findings/finding.ts';
+import {isIndependent} from '../../history/findings/independent.ts';
+import {isAlike} from '../../history/findings/same-failure.ts';
+import type {RunRecord} from '../../history/run-record.ts';
+import {SYSTEMS, type System} from '../../history/systems.ts';
+import type {Plan} from './plan.ts';
+
+const LOST_NAMES = ['disk: name lost', 'disk: rename lost', 'disk: removal undone'];
+
+/** Without one of these marks, clients cannot have noticed the system. It saves the second run where a build fails anyway. */
+const MARKS: Partial<Readonly<Record<System, readonly string[]>>> = {
+  'strict-disk': LOST_NAMES,
+  'strict-renames': LOST_NAMES,
+  'kept-cache': ['disk: failed fsync, pages kept'],
+  'failing-close': ['disk: EIO on close'],
+};
+
+/** `run`: runs another plan with the seed of the record. */
+export function withNeededSystem(record: RunRecord, plan: Plan, run: (usual: Plan) => RunRecord): RunRecord {
+  const {system, ...world} = plan.world;
+  if (system === undefined) return record;
+  const hasActed = MARKS[system]?.some((mark) => mark in record.statistics.marks) ?? true;
+  // The rules of raft look at what a power cut would leave, also if none comes.
+  const mayNeed = (one: Finding): boolean => one.kind === 'violation' && (hasActed || !isIndependent(one));
+  if (!record.findings.some(mayNeed)) return record;
+  const usual = run({...plan, world}).findings;
+  const judged = (one: Finding): Finding =>
+    mayNeed(one) && !usual.some((other) => isAlike(one, other))
+      ? {...one, system, message: `${one.message}; this needs ${SYSTEMS[system]}`}
+      : one;
+  return {...record, findings: record.findings.map(judged)};
+}
