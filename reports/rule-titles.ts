@@ -113,6 +113,7 @@ export const BY_RULE: readonly (readonly [
     ['admitted-caller-not-served', 'certificate-login-rejected'],
     'A client with a valid certificate was *rejected*',
   ],
+  ['tls', ['invalid-crl-used'], 'A listener uses an *invalid CRL*'],
   ['tls', ['old-certificate-presented'], 'A listener presents a *stale certificate*'],
   ['login', ['wrong-password-accepted'], 'A login *succeeded with a wrong password*'],
   ['login', ['old-token-accepted', 'idle-token-accepted'], 'An expired or revoked token *still works*'],

@@ -4,6 +4,7 @@
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {Attempt, Circumstances, Result} from '../../history/tls/attempt.ts';
 import {isOfGateway, type Listener, REQUESTS} from '../../history/tls/attempt.ts';
+import {rootOf} from '../../history/tls/certificate.ts';
 import type {TlsSettings} from '../../history/tls/settings.ts';
 import {REFUSALS, refusalOf} from './expectations.ts';
 
@@ -24,9 +25,10 @@ function isServed({request, listener}: Attempt, {status, grpcStatus, errorKind}:
   return status === OK || (isOfMetrics(listener) && status === UNAVAILABLE);
 }
 
-const factsOf = ({member, caller, listener, request}: Attempt, {status, error}: Result) => ({
+const factsOf = ({member, caller, listener, request, crl}: Attempt, {status, error}: Result) => ({
   member,
   caller,
+  crl,
   listener: listener.name,
   request: REQUESTS[request].description,
   result: error === '' ? `HTTP status ${status}` : error,
@@ -73,10 +75,17 @@ export function judgeAttempt(tls: TlsSettings, attempt: Attempt, result: Result,
     findings.push(
       finding('old-certificate-presented', {...facts, presented: `${result.serial}`, current: serials.join(', then ')}),
     );
+  if (attempt.crl === 'expired' || attempt.crl === 'forged') {
+    const isUsed = attempt.caller === 'good' && isAnswered(attempt, result);
+    return isUsed ? [...findings, finding('invalid-crl-used', {...facts, crl: attempt.crl})] : findings;
+  }
   const refusals = new Set(moments.map((moment) => side && refusalOf(tls, side, attempt.offer, moment)));
   // If a certificate has expired or was revoked in the meantime, either result is right.
   if (refusals.size !== 1) return findings;
   const [refusal] = refusals;
+  // A CRL says nothing about the certificates of another CA (RFC 5280, 6.3.3), although etcd compares only their numbers.
+  if (refusal === 'revoked' && side && attempt.offer?.certificate?.issuer.key === rootOf(tls, side, 2).key)
+    return findings;
   if (refusal === undefined) findings.push(...judgeAdmitted(tls, attempt, result, around));
   else if (isAnswered(attempt, result))
     findings.push(finding('refused-caller-answered', {...facts, refusal, why: REFUSALS[refusal]}));

@@ -199,7 +199,9 @@ function ofClientAndConnections() {
 function ofTls() {
   const tls = {clientAuth: 'required', peerAuth: 'required', clientCrl: true, secondCa: true, clientCertFiles: true};
   const holders = new Holders({...tls, addresses: true}, () => '10.0.0.1');
-  const rules = Object.keys(TLS_RULES).filter((rule) => rule !== 'old-certificate-presented');
+  const rules = Object.keys(TLS_RULES).filter(
+    (rule) => !['old-certificate-presented', 'invalid-crl-used'].includes(rule),
+  );
   return attemptsOf(tls, holders, {member: 'm1', callers: CALLER_NAMES, isBrief: true}, false)
     .filter(({listener}) => listener.name === 'client')
     .map((attempt, at) => {

@@ -74,7 +74,8 @@ export function tlsScript(tls: Tls, {starts, attempts}: Transcript, finding: Fin
   const demand = DEMANDS[finding.rule];
   const failed = attempts.find(({message}) => message === finding.message);
   const start = starts.findLast(({member, atUs}) => member === finding.member && atUs <= (finding.atUs ?? 0));
-  if (demand === undefined || failed === undefined || start === undefined) return undefined;
+  if (demand === undefined || failed === undefined || failed.attempt.crl !== undefined || start === undefined)
+    return undefined;
   const {member, spec} = start;
   const {attempt, revoked, wallMs, isBesideSilent} = failed;
   const initialCluster = [{name: member, peerUrl: `http://${member}:2380`}];

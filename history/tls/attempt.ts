@@ -1,7 +1,7 @@
 // history/tls/attempt.ts: one request of a caller to a listener of a member, its result, and what was true meanwhile.
 
 import type {ErrorKind} from '../error-kinds.ts';
-import type {Certificate} from './certificate.ts';
+import type {Certificate, CrlForm} from './certificate.ts';
 import type {Side} from './settings.ts';
 
 export const CALLERS_HOST = 'callers';
@@ -69,6 +69,8 @@ export interface Attempt {
   readonly request: RequestName;
   /** Undefined: it does not use TLS. */
   readonly offer: Offer | undefined;
+  /** Absent: the listener has no CRL, or a valid one in DER. */
+  readonly crl?: CrlForm;
 }
 
 /** As driver/callers.go prints it. */

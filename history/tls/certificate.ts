@@ -45,3 +45,8 @@ export const trustedBy = (tls: TlsSettings, side: Side): Authority[] => [
 /** Its issuer first, and the root last. */
 export const issuersOf = ({issuer}: Authority | Certificate): Authority[] =>
   issuer === undefined ? [] : [issuer, ...issuersOf(issuer)];
+
+/** What a CRL can be, other than valid and in DER. `forged`: it has the name of the CA, and the signature of another key. */
+export const CRL_FORMS = ['pem', 'expired', 'forged'] as const;
+
+export type CrlForm = (typeof CRL_FORMS)[number];

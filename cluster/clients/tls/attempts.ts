@@ -2,6 +2,8 @@
 import {must} from '../../../base/assert.ts';
 import type {Attempt} from '../../../history/tls/attempt.ts';
 import {type Listener, REQUESTS, type RequestName} from '../../../history/tls/attempt.ts';
+import type {CrlForm} from '../../../history/tls/certificate.ts';
+import {settingsOf} from '../../../history/tls/settings.ts';
 import {offerOf} from './callers.ts';
 import {chainPem, keyPem} from './certificate.ts';
 import type {Holders} from './holders.ts';
@@ -13,6 +15,8 @@ export interface Visit {
   readonly callers: readonly CallerName[];
   /** Each listener gets only one request. */
   readonly isBrief?: boolean;
+  /** Only the listeners that have such a CRL are tried. */
+  readonly crl?: CrlForm;
 }
 
 /** Their common names are no user, none, and a user with every permission. */
@@ -29,14 +33,20 @@ function requestsOf(caller: CallerName, {requests, further, name}: Listener, has
 }
 
 /** In the order of CALLER_NAMES, in which the simplest caller comes first. */
-export function attemptsOf(tls: Tls, holders: Holders, {member, callers, isBrief}: Visit, hasAuth: boolean): Attempt[] {
+export function attemptsOf(
+  tls: Tls,
+  holders: Holders,
+  {member, callers, isBrief, crl}: Visit,
+  hasAuth: boolean,
+): Attempt[] {
+  const listeners = listenersOf(tls).filter(({side}) => crl === undefined || (side && settingsOf(tls, side).hasCrl));
   return CALLER_NAMES.filter((caller) => callers.includes(caller)).flatMap((caller) =>
-    listenersOf(tls).flatMap((listener) => {
+    listeners.flatMap((listener) => {
       const {side} = listener;
       const returning = must(holders.certificatesOf('caller', side ?? 'client', 'client').at(-1), 'it has one');
       const offer = side && offerOf(caller, {tls, side, hostsOf: holders.hostsOf, returning});
       const requests = requestsOf(caller, listener, hasAuth).slice(0, isBrief === true ? 1 : undefined);
-      return requests.map((request) => ({member, caller, listener, request, offer}));
+      return requests.map((request) => ({member, caller, listener, request, offer, ...(crl && {crl})}));
     }),
   );
 }

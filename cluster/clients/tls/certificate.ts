@@ -1,5 +1,6 @@
 // cluster/clients/tls/certificate.ts: the files of certificates, which programs read.
-import {type Authority, type Certificate, issuersOf} from '../../../history/tls/certificate.ts';
+import {toBytes} from '../../../base/byte-string.ts';
+import {type Authority, type Certificate, type CrlForm, issuersOf} from '../../../history/tls/certificate.ts';
 import {derivedKey} from '../../engines/binary/x509/derived-key.ts';
 import {type Issuer, issued, revocationList} from '../../engines/binary/x509/reissue.ts';
 
@@ -34,5 +35,17 @@ export function chainPem(certificate: Certificate): string {
 export const keyPem = ({key}: Certificate): string =>
   remembered(key, () => derivedKey('P-256', key).export({type: 'pkcs8', format: 'pem'}).toString());
 
-export const crlOf = (serials: readonly number[], issuer: Authority): Uint8Array =>
-  revocationList(serials, signerOf(issuer));
+/** A day after the list was issued, in 1970. */
+const EXPIRED_MS = 86_400_000;
+
+export function crlOf(serials: readonly number[], issuer: Authority, form?: CrlForm): Uint8Array {
+  const signer = signerOf(form === 'forged' ? {...issuer, key: 'foreign'} : issuer);
+  const der = revocationList(serials, signer, form === 'expired' ? EXPIRED_MS : undefined);
+  if (form !== 'pem') return der;
+  const lines = der.toBase64().match(/.{1,64}/g) ?? [];
+  return toBytes(['-----BEGIN X509 CRL-----', ...lines, '-----END X509 CRL-----', ''].join('\n'));
+}
+
+/** As `openssl pkcs12` writes it on Windows. RFC 7468, 2 allows both. */
+export const exported = (pem: string): string =>
+  pem.replaceAll('-----BEGIN', 'Bag Attributes: <No Attributes>\n-----BEGIN').replaceAll('\n', '\r\n');

@@ -2,10 +2,17 @@
 // CRLs, and the files of all that. A change replaces the files in place, as etcd reads them for each handshake.
 import {toBytes} from '../../../base/byte-string.ts';
 import {CALLERS_HOST} from '../../../history/tls/attempt.ts';
-import {type Certificate, REVOKED_SERIALS, rootOf, SERIALS, trustedBy} from '../../../history/tls/certificate.ts';
+import {
+  type Certificate,
+  type CrlForm,
+  REVOKED_SERIALS,
+  rootOf,
+  SERIALS,
+  trustedBy,
+} from '../../../history/tls/certificate.ts';
 import {type Side, settingsOf} from '../../../history/tls/settings.ts';
 import {goodCertificate} from './callers.ts';
-import {authorityPem, chainPem, crlOf, keyPem} from './certificate.ts';
+import {authorityPem, chainPem, crlOf, exported, keyPem} from './certificate.ts';
 import {CERTIFIED_USERS} from './driver-tls.ts';
 import {pathOf} from './tls-flags.ts';
 import {sidesOf, type Tls} from './tls-schema.ts';
@@ -35,6 +42,7 @@ export class Holders {
     client: Object.values(REVOKED_SERIALS.client),
     peer: Object.values(REVOKED_SERIALS.peer),
   };
+  private crlForm: CrlForm | undefined;
   private nextSerial: number = SERIALS.first;
 
   constructor(tls: Tls, ipOf: (host: string) => string) {
@@ -77,6 +85,12 @@ export class Holders {
     return sides.length > 0;
   }
 
+  /** Undefined: valid ones in DER. */
+  replaceCrls(form: CrlForm | undefined): void {
+    this.crlForm = form;
+    for (const holder of this.holders.keys()) this.write(holder);
+  }
+
   private holderOf(name: string): Holder {
     return this.holders.getOrInsertComputed(name, () => ({history: [this.issue(name, [], {})], files: undefined}));
   }
@@ -116,17 +130,18 @@ export class Holders {
     const {files, history} = this.holderOf(name);
     const pairs = history.at(-1);
     if (files === undefined || pairs === undefined) return;
+    const saved = (pem: string): Uint8Array => toBytes(tls.exportedFiles ? exported(pem) : pem);
     // They share one serial number, so that all are revoked together.
     for (const commonName of name === 'driver' && tls.logins ? CERTIFIED_USERS : [])
-      files.set(pathOf('client', `${commonName}.user.crt`), toBytes(chainPem({...pairs.client.client, commonName})));
+      files.set(pathOf('client', `${commonName}.user.crt`), saved(chainPem({...pairs.client.client, commonName})));
     for (const side of sidesOf(tls)) {
       for (const use of ['server', 'client'] as const) {
-        files.set(pathOf(side, `${use}.crt`), toBytes(chainPem(pairs[side][use])));
-        files.set(pathOf(side, `${use}.key`), toBytes(keyPem(pairs[side][use])));
+        files.set(pathOf(side, `${use}.crt`), saved(chainPem(pairs[side][use])));
+        files.set(pathOf(side, `${use}.key`), saved(keyPem(pairs[side][use])));
       }
-      files.set(pathOf(side, 'ca.crt'), toBytes(trustedBy(tls, side).map(authorityPem).join('')));
+      files.set(pathOf(side, 'ca.crt'), saved(trustedBy(tls, side).map(authorityPem).join('')));
       if (settingsOf(tls, side).hasCrl)
-        files.set(pathOf(side, 'revoked.crl'), crlOf(this.lists[side], rootOf(tls, side, 1)));
+        files.set(pathOf(side, 'revoked.crl'), crlOf(this.lists[side], rootOf(tls, side, 1), this.crlForm));
     }
   }
 }

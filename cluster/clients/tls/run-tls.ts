@@ -154,6 +154,17 @@ export class RunTls implements MemberTls {
         name === member ? [] : [{member: name, callers: ['good'], isBrief: true}],
       ),
     ];
+    if (!(yield* this.calmRound(visits))) return false;
+    const {lastCrl: crl} = this.tls;
+    if (crl === undefined) return true;
+    this.holders.replaceCrls(crl);
+    const goesOn = yield* this.calmRound([{member, callers: ['good', 'revoked'], isBrief: true, crl}]);
+    this.holders.replaceCrls(undefined);
+    return goesOn;
+  }
+
+  private *calmRound(visits: readonly Visit[]): Phases<boolean> {
+    const {port} = this.scene;
     const ended = this.rounds.start(visits, true);
     if ((yield* waitUntil(port, () => ended.ready(), {limitUs: ROUND_US_MAX})) === 'run-ended') return false;
     const exit = ended.ready() ? ended.take() : undefined;

@@ -35,6 +35,8 @@ export function tlsProblems(tls: Tls, releases: readonly string[], flags: Readon
   for (const [needed, parts] of NEEDS)
     for (const part of parts.filter((one) => tls[one] !== undefined && tls[needed] === undefined))
       problems.push({at: `tls.${part}`, message: `it has no effect without tls.${needed}; add that`});
+  if (tls.lastCrl !== undefined && !tls.clientCrl && !tls.peerCrl)
+    problems.push({at: 'tls.lastCrl', message: 'it has no effect without a CRL; add tls.clientCrl or tls.peerCrl'});
   if (tls.logins && tls.clientAuth !== 'required')
     problems.push({at: 'tls.logins', message: 'they need --client-cert-auth; set tls.clientAuth to "required"'});
   const refusal = tlsRefusal(tlsFlagsOf(tls, OLDEST));

@@ -2,6 +2,7 @@
 // can remove each one.
 
 import {z} from 'zod';
+import {CRL_FORMS} from '../../../history/tls/certificate.ts';
 import type {Side} from '../../../history/tls/settings.ts';
 import {HOUR_US, TIME_US_MAX, whole} from '../../setup/limits.ts';
 
@@ -94,6 +95,13 @@ export const tlsSchema = z.strictObject({
   maxVersion: version.optional().describe('--tls-max-version'),
   httpListener: on.describe('--listen-client-http-urls, with and without TLS'),
   metricsListener: z.enum(['http', 'https']).optional().describe('--listen-metrics-urls, with this scheme'),
+  exportedFiles: on.describe(
+    'files of certificates and keys have text before each block, and lines that end with CR LF',
+  ),
+  lastCrl: z
+    .enum(CRL_FORMS)
+    .optional()
+    .describe('at the very end, each CRL is replaced by one of this form, and two callers try the listeners again'),
   callers: callers.optional().describe('who calls the listeners at the end of the run; by default, all callers'),
   changes: z
     .array(change)

@@ -3,10 +3,10 @@
 import {type Names, rule, withDetail} from '../rule.ts';
 
 /** `listener` and `request` are words: 'client', 'a read through gRPC'. */
-type Attempt = Names<'member' | 'listener' | 'request' | 'caller'>;
+type Attempt = Names<'member' | 'listener' | 'request' | 'caller'> & {readonly crl?: string | undefined};
 
-const what = ({member, listener, request, caller}: Attempt): string =>
-  `the caller "${caller}" sent ${request} to the ${listener} listener of ${member}`;
+const what = ({member, listener, request, caller, crl}: Attempt): string =>
+  `the caller "${caller}" sent ${request} to the ${listener} listener of ${member}${crl === 'pem' ? ', whose CRL is in PEM,' : ''}`;
 
 export const TLS_RULES = {
   'refused-caller-answered': withDetail(
@@ -22,7 +22,18 @@ export const TLS_RULES = {
       'tls',
       (facts: Attempt & Names<'result'>) => `${what(facts)} and got "${facts.result}", although no setting refuses it`,
     ),
-    ({caller, listener}) => `${caller} on the ${listener} listener`,
+    ({caller, listener, crl}) => (crl === 'pem' ? 'a CRL in PEM' : `${caller} on the ${listener} listener`),
+  ),
+  // RFC 5280, 6.3.3. etcd's own documentation promises nothing, so it is a warning.
+  'invalid-crl-used': withDetail(
+    {
+      ...rule(
+        'tls',
+        (facts: Attempt & Names<'crl'>) => `${what(facts)} and got an answer, although its CRL is ${facts.crl}`,
+      ),
+      independent: 'warning',
+    },
+    ({crl}) => crl,
   ),
   // The same page, "Notes for TLS authentication": certificates are reloaded for every connection.
   'old-certificate-presented': withDetail(

@@ -12,12 +12,15 @@ import {
   type Tls,
   type TlsChange,
 } from '../../../cluster/clients/tls/tls-schema.ts';
+import type {Fault} from '../../../cluster/control/faults/fault-schema.ts';
 import {takesFlag} from '../../../cluster/engines/binary/binary-flags.ts';
 import {HOUR_US} from '../../../cluster/setup/limits.ts';
 import type {Engine} from '../../../history/engine.ts';
 import type {Build, PlanOverride} from '../../../history/overrides.ts';
+import {CRL_FORMS} from '../../../history/tls/certificate.ts';
 import {initialNames, type Plan, releasesOf} from '../../plan/plan-schema.ts';
 import {anyScale, oneIn} from './odds.ts';
+import {named} from './targets.ts';
 
 const {aes128, aes256, chacha20} = CIPHER_SUITES;
 
@@ -43,6 +46,8 @@ const SETTINGS: readonly (readonly [percent: number, ...choices: Tls[]])[] = [
   [30, {cipherSuites: [aes128]}, {cipherSuites: [aes128, aes256]}, {cipherSuites: [chacha20, aes128]}],
   [50, {httpListener: true}],
   [60, {metricsListener: 'http'}, {metricsListener: 'https'}],
+  [30, {exportedFiles: true}],
+  [40, ...CRL_FORMS.map((lastCrl) => ({lastCrl}))],
 ];
 
 /** They show what changes during a run: the certificates of the member, and those of a caller with a session. */
@@ -56,6 +61,9 @@ const CHANGES_MAX = 4;
 const REFUSED_US = {min: 150_000, max: 1_200_000} as const;
 /** The time for a round of callers. A certificate that expires takes up to a second more. */
 const ROUND_US = 200_000;
+
+const inOrder = <Move extends {readonly atUs: number}>(moves: readonly Move[]): Move[] =>
+  moves.toSorted((a, b) => a.atUs - b.atUs);
 
 function someCallers(always: readonly CallerName[], count: number, random: Random): CallerName[] {
   const others = random.shuffle(CALLER_NAMES.filter((name) => !always.includes(name))).slice(0, count);
@@ -102,7 +110,17 @@ function drawChanges(plan: Plan, tls: Tls, random: Random): TlsChange[] {
   const changes = Array.from({length: random.between(1, CHANGES_MAX)}, (_, at) =>
     drawChange(plan, tls, at === 0, random),
   );
-  return [...drawCalls(plan, tls, random), ...changes].sort((a, b) => a.atUs - b.atUs);
+  return inOrder([...drawCalls(plan, tls, random), ...changes]);
+}
+
+/** Only the callers connect to every listener. It comes last, because a restart would repair one that has stopped. */
+function callsWithoutDescriptors(plan: Plan, random: Random): [Fault, TlsChange] {
+  const member = random.pick(initialNames(plan));
+  const atUs = Math.max(0, plan.safetyUs - ROUND_US);
+  return [
+    {kind: 'no-descriptors', atUs, durationUs: ROUND_US / 2, target: named(member)},
+    {kind: 'call', atUs, member, callers: ['good']},
+  ];
 }
 
 /** Returns the plan itself if its binaries or flags allow no TLS. */
@@ -123,7 +141,11 @@ export function withTls(plan: Plan, builds: Readonly<Record<string, Build>>, ran
     if (random.below(100) < percent && fits(wider)) tls = wider;
   }
   const callers = someCallers(REGULARS, CALLER_COUNTS.atEnd, random.stream('callers'));
-  return {...plan, tls: {...tls, callers, changes: drawChanges(plan, tls, random.stream('changes'))}};
+  const changes = drawChanges(plan, tls, random.stream('changes'));
+  const [fault, visit] = callsWithoutDescriptors(plan, random.stream('descriptors'));
+  return oneIn(random, 6)
+    ? {...plan, faults: inOrder([...plan.faults, fault]), tls: {...tls, callers, changes: inOrder([...changes, visit])}}
+    : {...plan, tls: {...tls, callers, changes}};
 }
 
 /** One in three runs through the driver gets TLS. */

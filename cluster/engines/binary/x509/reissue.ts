@@ -112,11 +112,15 @@ export function issued(
   return signed([version, serial, open, open, validity, nameOf(commonName), open, extensions], changes);
 }
 
-/** In DER, because etcd reads no PEM since 3.6. RFC 5280, 5.1. */
-export function revocationList(serials: readonly number[], issuer: Required<Issuer>): Uint8Array {
+/** In DER. RFC 5280, 5.1. */
+export function revocationList(
+  serials: readonly number[],
+  issuer: Required<Issuer>,
+  nextUpdateMs = FAR_END_MS,
+): Buffer {
   const {hash, algorithm} = algorithmLike(undefined, issuer.key);
   const entries = serials.map((serial) => sequence(integer(serial), timeOf(0)));
-  const fields = [integer(1), algorithm, nameOf(issuer.commonName), timeOf(0), timeOf(FAR_END_MS)];
+  const fields = [integer(1), algorithm, nameOf(issuer.commonName), timeOf(0), timeOf(nextUpdateMs)];
   return withSignature(sequence(...fields, sequence(...entries)), algorithm, hash, issuer.key);
 }
 
