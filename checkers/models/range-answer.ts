@@ -50,9 +50,11 @@ export function answerRange(
   const isFiltered = hasBounds(request);
   if (isFiltered) found = found.filter((kv) => isWithinBounds(kv, request));
   if (sortBy !== 'key' || order === 'descend') {
-    // Without an order, the limit applies first, and leaves one pair more for `more`.
-    if (order === undefined && !isFiltered && limit > 0) found = found.slice(0, limit + 1);
     const shown = seen?.kind === 'range' ? seen.kvs : [];
+    // Without an order, etcd sorts only the first pairs. `answers-disagree` reports that bug, so here it hides no other.
+    const first = found.slice(0, limit + 1);
+    const isOfFirst = shown.every(({key}) => first.some((one) => one.key === key));
+    if (order === undefined && !isFiltered && limit > 0 && isOfFirst) found = first;
     if (order !== undefined || !isStartOf(shown, found)) found = sorted(found, request, shown);
   }
   const more = limit > 0 && found.length > limit;

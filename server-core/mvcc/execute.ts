@@ -41,15 +41,16 @@ function isWithinBounds(kv: KeyValue, request: RangeRequest): boolean {
 /**
  * How many pairs the store must find: one more than the limit for `more`, and all if they are sorted or filtered later.
  */
-function limitToFind(request: RangeRequest): number {
-  if (request.sortOrder !== 'none' || hasBounds(request)) return 0;
+function limitToFind(request: RangeRequest, {sortsByTargetAlone, limitsBeforeSorting}: ReadView['behaviours']): number {
+  const isSortedFirst = request.sortTarget !== 'key' && sortsByTargetAlone && !limitsBeforeSorting;
+  if (request.sortOrder !== 'none' || isSortedFirst || hasBounds(request)) return 0;
   return request.limit > 0 ? request.limit + 1 : request.limit;
 }
 
-/** Answers a range. etcd: executeRange. A limit with a sort target but no order cuts before it sorts, as there. */
+/** Answers a range. etcd: executeRange. */
 export function executeRange(view: ReadView, request: RangeRequest): RangeResponse | RpcError {
   const {key, rangeEnd, revision, limit, countOnly} = request;
-  const limitFound = limitToFind(request);
+  const limitFound = limitToFind(request, view.behaviours);
   const result = view.range(key, rangeEnd, {revision, limit: limitFound, countOnly});
   if (isRpcError(result)) return result;
   let {kvs} = result;

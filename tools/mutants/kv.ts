@@ -116,8 +116,8 @@ const RANGE_MUTANTS: readonly Mutant[] = [
   {
     name: 'limit-before-sort',
     file: 'mvcc/execute.ts',
-    before: "if (request.sortOrder !== 'none' || hasBounds(request)) return 0;",
-    after: 'if (hasBounds(request)) return 0;',
+    before: "if (request.sortOrder !== 'none' || isSortedFirst || hasBounds(request)) return 0;",
+    after: 'if (isSortedFirst || hasBounds(request)) return 0;',
     rule: 'the limit applies to the sorted keys',
     source: 'etcd API: RangeRequest.sort_order and limit',
     scenario: 'audit-keys',

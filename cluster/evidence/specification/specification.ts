@@ -12,7 +12,7 @@ import {isDifference} from '../../../history/findings/independent.ts';
 import type {DatabaseMoment} from '../../../history/findings/rules/model.ts';
 import {signatureOf} from '../../../history/findings/same-failure.ts';
 import {switchesOf} from '../../../server-core/release/ledger/change.ts';
-import {withoutBugs} from '../../../server-core/release/ledger/ledger.ts';
+import {withoutBugs, withoutOpenBugs} from '../../../server-core/release/ledger/ledger.ts';
 import {VERSION_CHANGES} from '../../../server-core/release/ledger/version.ts';
 import {newestOf} from '../../../server-core/release/released.ts';
 import {settingsOfMember} from '../../setup/member-settings.ts';
@@ -47,6 +47,9 @@ interface SeenDatabase {
 
 const firstOfEach = (all: readonly Finding[], keyOf: (one: Finding) => string): Finding[] =>
   [...Map.groupBy(all, keyOf).values()].flatMap((same) => same.slice(0, 1));
+
+const isAmong = ({rule, member, atUs}: Finding, others: readonly Finding[]): boolean =>
+  others.some((other) => other.rule === rule && other.member === member && other.atUs === atUs);
 
 /** Up to 3.4, only the keys are stored together with the consistent index. */
 const hasExactIndex = (release: string): boolean => switchesOf(VERSION_CHANGES, release).storesIndexBeforeCommits;
@@ -136,7 +139,10 @@ export class Specification {
   differences(): Finding[] | undefined {
     const all = this.comparedWith();
     if (all === undefined) return undefined;
-    const distinct = firstOfEach(all.filter(isDifference), (one) => `${signatureOf(one)} ${one.reason}`);
+    const distinct = firstOfEach(
+      this.withoutFixes(all.filter(isDifference)),
+      (one) => `${signatureOf(one)} ${one.reason}`,
+    );
     // One reason can be accepted, so its many requests must not push another one out.
     const differences = distinct.filter(
       ({reason}, at) => at < DIFFERENCES_MAX || distinct.findIndex((one) => one.reason === reason) === at,
@@ -144,16 +150,21 @@ export class Specification {
     return [...differences, ...this.confirmed(all.filter((one) => !isDifference(one)))];
   }
 
-  /** The model has the known bugs of its release. A build that has fixed one of them, or has a later change, is right. */
-  private confirmed(violations: readonly Finding[]): Finding[] {
-    const others = violations.length === 0 ? [] : (this.comparedWith(withoutBugs(newestOf())) ?? []);
-    const isRepeated = ({rule, member, atUs}: Finding): boolean =>
-      others.some((other) => other.rule === rule && other.member === member && other.atUs === atUs);
-    return firstOfEach(violations.filter(isRepeated), ({rule}) => rule);
+  /** The model has the open bugs of etcd. A build may have the right behaviour in their place. */
+  private withoutFixes(differences: readonly Finding[]): readonly Finding[] {
+    const others = differences.length === 0 ? undefined : this.comparedWith(withoutOpenBugs);
+    return others === undefined ? differences : differences.filter((one) => isAmong(one, others));
   }
 
-  /** In the order of time. `build`: the model for all members, in place of that of their own release. */
-  private comparedWith(build?: string): Finding[] | undefined {
+  /** The model has the known bugs of its release. A build that has fixed one of them, or has a later change, is right. */
+  private confirmed(violations: readonly Finding[]): Finding[] {
+    const others = violations.length === 0 ? [] : (this.comparedWith(() => withoutBugs(newestOf())) ?? []);
+    const repeated = violations.filter((one) => isAmong(one, others));
+    return firstOfEach(repeated, ({rule}) => rule);
+  }
+
+  /** In the order of time. `modelOf`: the model for the members of a release. */
+  private comparedWith(modelOf = (release: string): string => release): Finding[] | undefined {
     const {initial, processes, log} = this;
     const firstIndex = initial === undefined ? 0 : initial.index;
     if (processes.length === 0) return [];
@@ -161,7 +172,7 @@ export class Specification {
     const groups = Map.groupBy(processes, ({settings}) => JSON.stringify(settings));
     const results = [...groups.values()].map((group) => {
       const {settings} = must(group[0], 'a group has a process');
-      return withModel({...settings, release: build ?? settings.release}, initial?.file, (state) => ({
+      return withModel({...settings, release: modelOf(settings.release)}, initial?.file, (state) => ({
         found: this.compare(state, firstIndex, group),
         end: `${state.applier.store.stateDigest()} ${state.parts.auth.revision}`,
       }));

@@ -51,6 +51,12 @@ export const KV_PROBES: Probes<typeof KV_CHANGES> = {
       return (await range(context, {sortTarget: 'version'})).kvs.map(({key}) => key);
     },
   },
+  limitsBeforeSorting: {
+    show: async (context) => {
+      for (const [key, value] of Object.entries({a: '3', b: '2', c: '1'})) await context.client.put(key, value);
+      return (await range(context, {sortTarget: 'value', limit: 1})).kvs.map(({key}) => key);
+    },
+  },
   announcesNextRevision: {
     show: async (context) => {
       const reply = await txn(context, {success: [{kind: 'delete-range', request: deleteRangeRequest('a')}]});

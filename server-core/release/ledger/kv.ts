@@ -30,6 +30,13 @@ export const KV_CHANGES = {
     ids: '1cd6fefd4',
     since: '3.1-',
   },
+  limitsBeforeSorting: {
+    what: 'A range with a limit and a sort target, but no order, sorts only its first keys, and so returns the wrong ones.',
+    see: 'range with sort_target VALUE and limit 1, over three keys whose last has the smallest value',
+    where: 'etcdserver/txn/range.go: rangeLimit',
+    ids: 'limit-without-order',
+    bugIn: '3.1-',
+  },
   announcesNextRevision: {
     what: 'The header of a transaction had the next revision also if its deletions found nothing.',
     see: 'txn that deletes a key that does not exist',

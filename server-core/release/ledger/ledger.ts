@@ -56,3 +56,10 @@ export function withoutBugs(release: string, fixes: readonly string[] = []): str
   const bugs = changes.filter((change) => change.bugIn !== undefined && isOn(change, release));
   return buildOf(release, [...new Set([...bugs.flatMap((bug) => idsOf(bug).slice(0, 1)), ...fixes])]);
 }
+
+/** The release with a fix for each bug that no release has fixed yet. */
+export function withoutOpenBugs(release: string): string {
+  const changes = Object.values(LEDGER).flatMap((table): Change[] => Object.values(table));
+  const open = changes.filter((change) => change.bugIn?.endsWith('-') === true && isOn(change, release));
+  return buildOf(release, [...new Set(open.flatMap((bug) => idsOf(bug).slice(0, 1)))]);
+}
