@@ -43,6 +43,7 @@ import {RequestTimes} from './watch/causality.ts';
 import {withoutOverwritten} from './watch/changed-twice.ts';
 import {checkWatches} from './watch/check-watches.ts';
 import {type PersistedWrites, persistedFromOrder, persistedFromSteps} from './watch/persisted-writes.ts';
+import {checkReadableEvents} from './watch/readable-events.ts';
 
 /** Checks a finished run. `stepsMax`: steps of the search for an order of the operations of one generation. */
 export function checkRun(evidence: RunEvidence, stepsMax: number = SWEEP_STEPS_MAX_DEFAULT): Finding[] {
@@ -151,6 +152,9 @@ function checkGeneration(evidence: RunEvidence, stepsMax: number, skipped: Set<L
   } else skip(rooms === undefined ? 'space' : 'space-of-old-data');
   if (watches.length > 0) findings.push(...checkWatchesOf({...evidence, operations}, watches, result));
   else skip('watches');
+  // A client or proxy can have its event from another member than its answer.
+  if (evidence.through === undefined)
+    findings.push(...checkReadableEvents(watches, evidence.operations, timeline ?? []));
   if (watches.length > 0 && evidence.settled === undefined) skip('last-events');
   const isWhole = applied !== undefined && evidence.earlierParts === undefined;
   findings.push(...checkPackages({calls, operations, store: isWhole ? result.order?.store : undefined}, skipped));

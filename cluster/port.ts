@@ -159,6 +159,8 @@ export interface GuestCommand {
   readonly integers?: Readonly<Record<string, number>> | undefined;
   /** In place of the shipped keys and certificates, by absolute path. They may be replaced while it runs. */
   readonly givenFiles?: ReadonlyMap<string, Uint8Array> | undefined;
+  /** Its standard input. */
+  readonly input?: string | undefined;
   printed(line: string): void;
   /** Present: it lasts for the whole run, and its log and its stacks are shown like those of members. */
   readonly service?: GuestService | undefined;
@@ -188,6 +190,7 @@ export interface GuestProcess {
   crash(): string | undefined;
   /** SIGTERM. */
   terminate(): void;
+  kill(): void;
 }
 
 export interface Guests {

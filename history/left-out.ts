@@ -53,7 +53,14 @@ const CHECKS = {
     'some pages, background tasks or the last test',
     'the cluster had an alarm or rejected the calls, or no damage fitted the files',
   ),
-  leaks: check('some leaks', 'the release of Go is not known, or the package leasing must keep its keys'),
+  'last-test': check(
+    'the last test',
+    'the build lacks a tool or an option, or the cluster rejected a call of the test',
+  ),
+  leaks: check(
+    'some leaks',
+    'the release of Go or a function of etcd is not known, or the package leasing must keep its keys',
+  ),
   progress: check('progress at the end', 'not demanded'),
   raft: check('the rules of raft', NOT_SEEN),
   'raft-steps': check('the single steps and timers of raft', NOT_SEEN),

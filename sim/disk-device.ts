@@ -179,9 +179,9 @@ export class DiskDevice {
 
   /** Does close(2) report an error for this file? */
   closeFails(file: FileNode): boolean {
-    const fails = this.options.failsAtClose && this.faults.hitAnyError(this.place('open', file, 0, 0));
-    if (fails) this.trace.mark('disk: EIO on close');
-    return fails;
+    const code = this.options.failsAtClose ? this.faults.hitAnyError(this.place('open', file, 0, 0)) : undefined;
+    if (code !== undefined) this.trace.mark(`disk: ${code} on close`);
+    return code !== undefined;
   }
 
   /** The operation is no longer under way; false: it was not. */

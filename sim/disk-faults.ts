@@ -168,11 +168,14 @@ export class FaultBoard {
     return undefined;
   }
 
-  /** Does a rule let some operation fail at this place? That is counted as a hit. */
-  hitAnyError(place: DiskPlace): boolean {
-    const armed = this.rules.find((one) => one.rule.kind === 'error' && one.covers(place));
-    if (armed !== undefined) armed.hitCount++;
-    return armed !== undefined;
+  /** The error of the first rule that lets some operation fail at this place. That is counted as a hit. */
+  hitAnyError(place: DiskPlace): string | undefined {
+    for (const armed of this.rules) {
+      if (armed.rule.kind !== 'error' || !armed.covers(place)) continue;
+      armed.hitCount++;
+      return armed.rule.code;
+    }
+    return undefined;
   }
 
   isStalled(place: DiskPlace): boolean {

@@ -3,6 +3,8 @@
 import {type Fiber, Signal} from '../base/env/fiber.ts';
 
 export class LogPipe {
+  /** For a check that wants to see what is written. */
+  reader: ((text: string) => void) | undefined;
   private blockCount = 0;
   private readonly drained = new Signal();
 

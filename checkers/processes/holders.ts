@@ -1,6 +1,7 @@
 // checkers/processes/holders.ts: the one table of what a process may keep after its clients have left. Each holder has a
 // bound, and whatever exceeds that bound can be a leak, wherever it was created. docs/processes.md shows this table.
 import type {GoFrame} from '../../base/go-process.ts';
+import {anyOf, SYMBOLS} from '../../history/etcd-symbols.ts';
 
 /** The innermost frame first. The stack of a goroutine ends with its `go` statement. */
 export type Stack = readonly GoFrame[];
@@ -49,7 +50,7 @@ export const HOLDERS: readonly Holder[] = [
   {
     what: 'the buffers that writes and reads swap',
     holds: 'objects',
-    stack: /\bbackend\.newBucketBuffer\b/,
+    stack: SYMBOLS.bucketBuffer.pattern,
     bound: [64, 'process'],
     source: 'etcd: txWriteBuffer.writeback',
     isByChance: true,
@@ -57,7 +58,7 @@ export const HOLDERS: readonly Holder[] = [
   {
     what: 'the attempts to reach a peer',
     holds: 'objects',
-    stack: /\brafthttp\.\(\*streamReader\)\.dial\b|\bhttp\.\(\*Transport\)\.dialConn|\bprobing\./,
+    stack: anyOf(SYMBOLS.peerDial, /\bhttp\.\(\*Transport\)\.dialConn|\bprobing\./),
     bound: [16, 'peer'],
     source: 'etcd: streamReader.run',
     isByChance: true,
@@ -72,64 +73,70 @@ export const HOLDERS: readonly Holder[] = [
   {
     what: 'the raft log in memory, until it is compacted',
     holds: 'objects',
-    stack:
-      /\.Marshal \S+\.processInternalRaftRequestOnce\b|\brafthttp\.\(\*\w+Decoder\)\.decode|\.Unmarshal rafthttp\.|\braft\.\(\*(?:raft\)\.appendEntry|node\)\.Propose|MemoryStorage\)\.Append)\b/,
+    stack: anyOf(
+      String.raw`\.Marshal \S+${SYMBOLS.proposal.pattern.source}`,
+      SYMBOLS.peerDecoder,
+      /\.Unmarshal rafthttp\./,
+      SYMBOLS.raftAppend,
+      SYMBOLS.raftPropose,
+      SYMBOLS.raftStorage,
+    ),
     bound: [OBJECTS_OF_ENTRY, 'raft entry'],
     source: 'etcd: compactRaftLog',
   },
   {
     what: 'the locks of WAL files, until a snapshot',
     holds: 'objects',
-    stack: /\bwal\.\(\*WAL\)\.cut\b/,
+    stack: SYMBOLS.walCut.pattern,
     bound: [12, 'WAL file'],
     source: 'etcd: WAL.ReleaseLockTo',
   },
   {
     what: 'the locks of WAL files, until a snapshot',
     holds: 'files',
-    stack: /\bwal\.\(\*WAL\)\.cut\b/,
+    stack: SYMBOLS.walCut.pattern,
     bound: [1, 'WAL file'],
     source: 'etcd: WAL.ReleaseLockTo',
   },
   {
     what: "the leader's queue of leases, which keeps a revoked lease until it comes first",
     holds: 'objects',
-    stack: /^(?:runtime\.\S+ )*lease\.\(\*lessor\)\.Grant\b/,
+    stack: new RegExp(String.raw`^(?:runtime\.\S+ )*${SYMBOLS.leaseGrant.pattern.source}`),
     bound: [1, 'raft entry'],
     source: 'etcd: lessor.expireExists',
   },
   {
     what: 'the statistics of the last raft messages',
     holds: 'objects',
-    stack: /\b(?:v2)?stats\.\(\*ServerStats\)\./,
+    stack: SYMBOLS.raftStatistics.pattern,
     bound: [200, 'process'],
     source: 'etcd: queueCapacity in v2stats',
   },
   {
     what: 'the cache of grpc-proxy, with 2,048 responses',
     holds: 'objects',
-    stack: /\bgrpcproxy\.\(\*kvProxy\)\./,
+    stack: SYMBOLS.proxyCache.pattern,
     bound: [2_048 * OBJECTS_OF_ENTRY, 'process'],
     source: 'etcd: DefaultMaxEntries in grpcproxy/cache',
   },
   {
     what: "the history of etcd's package cache, with 2,048 revisions",
     holds: 'objects',
-    stack: /\bcache\.\(\*(?:store|demux)\)\.|\.serveWatchClient\b/,
+    stack: anyOf(SYMBOLS.cacheHistory, SYMBOLS.clientWatch),
     bound: [2_048 * OBJECTS_OF_ENTRY, 'cache'],
     source: 'etcd: HistoryWindowSize in cache/config.go',
   },
   {
     what: 'the workers of a pipeline, for a peer and for its remote',
     holds: 'goroutines',
-    stack: /\brafthttp\.\(\*pipeline\)\.start$/,
+    stack: SYMBOLS.pipeline.pattern,
     bound: [8, 'peer'],
     source: 'etcd: connPerPipeline',
   },
   {
     what: 'the streams and probes of a peer, and the snapshot that it was sent',
     holds: 'goroutines',
-    stack: / (?:rafthttp|probing)\.\S+$|\.sendMergedSnap/,
+    stack: anyOf(/ (?:rafthttp|probing)\.\S+$/, SYMBOLS.sentSnapshot),
     bound: [2, 'peer'],
     source: 'etcd: startPeer, Transport.AddPeer and sendMergedSnap',
   },

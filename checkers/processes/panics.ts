@@ -1,5 +1,7 @@
 // checkers/processes/panics.ts: which of the panics that a process has recovered from are mistakes.
+
 import type {GoFrame} from '../../base/go-process.ts';
+import {SYMBOLS} from '../../history/etcd-symbols.ts';
 
 /** These expect a nil pointer in a value that they print. go: catchPanic in fmt. */
 const PRINTS_VALUE = /^fmt\.\(\*pp\)\.handleMethods$|^zapcore\.encode(?:Stringer|Error)$/;
@@ -18,4 +20,4 @@ export function isOnPurpose(stack: readonly GoFrame[]): boolean {
 
 /** Such a handler can wait for seconds before it looks at its request. etcd: newPeerHandler in etcdhttp. */
 export const servesPeer = (stack: readonly GoFrame[]): boolean =>
-  stack.some(({name}) => /^(?:rafthttp|leasehttp)\.\(\*\w+\)\.ServeHTTP$/.test(name));
+  stack.some(({name}) => SYMBOLS.peerHandler.pattern.test(name));

@@ -35,7 +35,7 @@ const HEADER_US = 300 * SECOND_US;
 const AFTER_TIMEOUT_US = 10 * SECOND_US;
 
 /** etcd: ServerConfig.ReqTimeout. */
-const requestTimeoutUs = (electionUs: number): number => 5 * SECOND_US + 2 * electionUs;
+export const requestTimeoutUs = (electionUs: number): number => 5 * SECOND_US + 2 * electionUs;
 
 export function waitsFor(pace: Pace): Waits {
   const electionUs = Math.max(ELECTION_US_MIN, pace.electionUs);

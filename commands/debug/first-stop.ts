@@ -2,6 +2,7 @@
 // finding is about, or where the user says.
 
 import {mainFinding} from '../../explain/cause/failure.ts';
+import {SYMBOLS} from '../../history/etcd-symbols.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {isIndependentViolation, isSeenThrough} from '../../history/findings/independent.ts';
 import {isExit} from '../../history/findings/same-failure.ts';
@@ -209,7 +210,7 @@ function atRequest(record: RunRecord, found: Finding, members: readonly string[]
     place: {
       at: 'call',
       machines,
-      functions: String.raw`^(v3rpc|v3lock|v3election)\.\(\*\w+Server\)\.${name}$`,
+      functions: `${SYMBOLS.rpcServer.pattern.source}${name}$`,
       fromUs: callUs,
       untilUs: returnUs,
     },

@@ -6,6 +6,7 @@ import {checkNamed} from '../../history/findings/checks.ts';
 import {isRace} from '../../history/findings/data-race.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {RunRecord} from '../../history/run-record.ts';
+import {SYSTEMS} from '../../history/systems.ts';
 import {listed} from '../../reports/format.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import {isScriptable} from '../script/fault-actions.ts';
@@ -22,6 +23,8 @@ export function obstacleIn(record: RunRecord, {starts}: Transcript, finding: Fin
   if (finding.check === 'program' && clientOf(virtualEngineOf(record)) !== undefined)
     return 'it is your program that has failed';
   if (isRace(finding)) return 'a data race shows in no response';
+  if (finding.system !== undefined) return `it needs ${SYSTEMS[finding.system]}`;
+  if (finding.check === 'tools') return 'the finding has the command that fails';
   const isSeen =
     finding.rpc !== undefined ||
     finding.rule === 'events-against-api' ||
@@ -51,7 +54,7 @@ export function otherFaultsIn({timeline}: RunRecord, {atUs: foundUs = Number.POS
 }
 
 export function whyNoScriptFails(record: RunRecord, {calls}: Transcript, finding: Finding): string {
-  if (finding.check === 'tls') return 'it needs a certificate that changes during the run';
+  if (finding.check === 'tls') return 'it needs a certificate or a CRL that changes during the run';
   if (calls.filter(({host}) => host !== 'status').length > ACTIONS_MAX) return TOO_LONG;
   if (virtualEngineOf(record).program === 'binary' && tieOf(finding) === undefined)
     return 'they judge a single response, and none would tell this failure from another';

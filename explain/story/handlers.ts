@@ -2,10 +2,10 @@
 // The bug is there or in what it calls. The file and the line come from the binary's own table of functions.
 import {InputError} from '../../base/input-error.ts';
 import {ownFunctionsOf, tablesOf} from '../../cluster/engines/binary/etcd-functions.ts';
+import {CLIENT_HANDLERS, GATEWAY_HANDLER, HANDLERS} from '../../history/etcd-symbols.ts';
 import {packageOf} from '../../history/findings/component.ts';
 import {plainFunctionName} from '../../history/findings/crash-site.ts';
 import type {Finding} from '../../history/findings/finding.ts';
-import type {RuleName} from '../../history/findings/rules.ts';
 import {buildsIn} from '../../history/overrides.ts';
 import type {StoryFrame} from '../../reports/story/story.ts';
 import {shownFrames} from './go-stack.ts';
@@ -22,43 +22,6 @@ const CLIENT_METHODS: Readonly<Record<string, string>> = {
   LeaseTimeToLive: 'TimeToLive',
 };
 
-/** These findings are about no single RPC. Each entry is a rule or a check, with the function that has that job. */
-const BY_FINDING: Readonly<Record<string, string>> = {
-  'certificate-login-accepted': 'auth.authStore.AuthInfoFromTLS',
-  'certificate-login-rejected': 'auth.authStore.AuthInfoFromTLS',
-  'api-on-metrics-listener': 'embed.Etcd.serveMetrics',
-  tls: 'transport.tlsListener.acceptLoop',
-  'shutdown-hangs': 'embed.Etcd.Close',
-};
-
-/** The same for the promises of the Go client and its packages. */
-const IN_CLIENT: Partial<Record<RuleName, string>> = {
-  'write-repeated': 'clientv3.isSafeRetry',
-  'read-not-repeated': 'clientv3.isSafeRetry',
-  'token-not-renewed': 'clientv3.Client.shouldRefreshToken',
-  'reconnects-without-pause': 'clientv3.waitRetryBackoff',
-  'watch-not-resumed': 'clientv3.watchGRPCStream.run',
-  'watch-closed-silently': 'clientv3.watchGRPCStream.closeSubstream',
-  'keep-alive-closed-early': 'clientv3.lessor.deadlineLoop',
-  'cancelled-watch-remains': 'clientv3.watchGRPCStream.run',
-  'abandoned-lease-renewed': 'clientv3.lessor.sendKeepAliveLoop',
-  'keep-alive-not-closed': 'clientv3.lessor.deadlineLoop',
-  'abandoned-key-remains': 'concurrency.Mutex.Lock',
-  'package-write-repeated': 'leasing.leasingKV.Put',
-  'stm-read-wrong': 'concurrency.stm.fetch',
-  'stm-conflict-missed': 'concurrency.runSTM',
-  'stm-write-missing': 'concurrency.runSTM',
-  'endpoints-never-stored': 'endpoints.endpointManager.watch',
-  'endpoints-not-updated': 'endpoints.endpointManager.watch',
-  'lease-keys-wrong': 'namespace.leasePrefix.TimeToLive',
-  'cache-not-ready': 'cache.Cache.getWatchLoop',
-  'ordering-went-back': 'ordering.kvOrdering.Get',
-  'ordering-gave-up': 'ordering.kvOrdering.Get',
-};
-
-/** The gateway's own handlers are generated. This function sets up how they pass a request on. */
-const GATEWAY = 'embed.serveCtx.registerGateway';
-
 /** The Go packages that serve an RPC for this component, the best first, and the name of the method there. */
 function candidatesFor(finding: Finding, rpc: string): {readonly prefixes: readonly string[]; readonly method: string} {
   const method = rpc.replace(/^.*\//, '');
@@ -67,14 +30,14 @@ function candidatesFor(finding: Finding, rpc: string): {readonly prefixes: reado
     return {prefixes: ['etcdserver.EtcdServer.', 'v3rpc.', 'v3lock.', 'v3election.'], method};
   const own = packageOf(finding);
   const ofPackage = own === undefined ? [] : [`${own}.${own}KV.`, `${own}.`];
-  return {prefixes: [...ofPackage, 'clientv3.'], method: CLIENT_METHODS[method] ?? method};
+  return {prefixes: [...ofPackage, 'client.', 'clientv3.'], method: CLIENT_METHODS[method] ?? method};
 }
 
 /** The most exact first. Each gets the name of a function without Go's punctuation. */
 function matchers(finding: Finding, rpc: string | undefined, isOfGateway: boolean): ((name: string) => boolean)[] {
-  if (isOfGateway) return [(name) => name === GATEWAY];
-  const inClient = finding.program === 'clientv3' ? IN_CLIENT[finding.rule] : undefined;
-  const exact = [finding.detail, inClient, BY_FINDING[finding.rule], BY_FINDING[finding.check]].filter(Boolean);
+  if (isOfGateway) return [(name) => name === GATEWAY_HANDLER];
+  const inClient = finding.program === 'clientv3' ? CLIENT_HANDLERS[finding.rule] : undefined;
+  const exact = [finding.detail, inClient, HANDLERS[finding.rule], HANDLERS[finding.check]].filter(Boolean);
   const {prefixes = [], method = ''} = rpc === undefined ? {} : candidatesFor(finding, rpc);
   return [
     ...exact.map((wanted) => (name: string) => name === wanted),

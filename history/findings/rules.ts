@@ -1,6 +1,7 @@
 // history/findings/rules.ts: every rule by its name. Records and accept files contain the names, so a released one never changes.
 
 import type {Rule} from './rule.ts';
+import {AGREEMENT_RULES} from './rules/agreement.ts';
 import {AUDIT_RULES} from './rules/audit.ts';
 import {AUTH_RULES} from './rules/auth.ts';
 import {CLIENT_RULES} from './rules/client.ts';
@@ -23,6 +24,7 @@ import {PROTOCOL_RULES} from './rules/protocol.ts';
 import {RAFT_RULES} from './rules/raft.ts';
 import {REBUILT_RULES} from './rules/rebuilt.ts';
 import {TLS_RULES} from './rules/tls.ts';
+import {TOOL_RULES} from './rules/tools.ts';
 import {UNSIMULATED_RULES} from './rules/unsimulated.ts';
 import {UPGRADE_RULES} from './rules/upgrade.ts';
 import {V2_RULES} from './rules/v2.ts';
@@ -40,6 +42,8 @@ export const RULES = {
   ...CLUSTER_RULES,
   ...AUTH_RULES,
   ...TLS_RULES,
+  ...TOOL_RULES,
+  ...AGREEMENT_RULES,
   ...WATCH_RULES,
   ...PROTOCOL_RULES,
   ...ORDER_RULES,

@@ -46,6 +46,8 @@ const TABLE: Readonly<Record<Severity, Row>> = {
       'old-token-accepted',
       'idle-token-accepted',
       'refusal-lifted',
+      'secret-in-log',
+      'watch-outlives-permission',
     ],
   },
   data: {
@@ -76,6 +78,8 @@ const TABLE: Readonly<Record<Severity, Row>> = {
       'waits-for-quorum',
       'context-outlived',
       'ordering-gave-up',
+      'permitted-wait-rejected',
+      'reaction-late',
     ],
   },
   minor: {
@@ -89,7 +93,7 @@ const TABLE: Readonly<Record<Severity, Row>> = {
       'data-race',
       'model',
     ],
-    rules: [],
+    rules: ['tool-crashed', 'tool-hangs', 'tool-ignores-timeout', 'secret-in-output', 'event-before-revision'],
   },
 };
 

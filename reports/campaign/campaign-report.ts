@@ -343,8 +343,10 @@ export interface Trust {
   readonly coverage?: Coverage | undefined;
   /** Of a night on a binary. */
   readonly branches?: readonly BranchesOfPackage[] | undefined;
-  /** RPCs and fields of requests that the binary has, and that etcdsim does not know; absent: none. */
+  /** RPCs and fields that the binary has, and that etcdsim does not know; absent: none. */
   readonly untestedApi?: readonly string[] | undefined;
+  /** Functions and variables of etcd that etcdsim knows by name, and that the binary lacks, each with its use; absent: none. */
+  readonly missingSymbols?: readonly string[] | undefined;
   /** Why the search has run without etcd's Go client, and so without TLS. It is also one of the warnings. */
   readonly untestedClient?: string | undefined;
   /** With --diff or --git-range. */

@@ -313,8 +313,14 @@ export function trustRows(report: CampaignReport): TrustRow[] {
     counts('accepted failed runs', totalOf(report, 'acceptedCount'), 'warn'),
     rest > 0 && {label: 'failed runs without a root cause', text: `${grouped(rest)}: see results.jsonl`, tone: 'bad'},
     report.trust.untestedApi && {
-      label: 'not tested, because only the binary has it',
+      label: 'new in the binary, so no check knows its meaning',
       text: report.trust.untestedApi.join(', '),
+      tone: 'warn',
+      isAlwaysShown: true,
+    },
+    report.trust.missingSymbols && {
+      label: 'not found in the binary',
+      text: report.trust.missingSymbols.join(', '),
       tone: 'warn',
       isAlwaysShown: true,
     },

@@ -1,5 +1,6 @@
 // runs/jobs/situation-counts.ts: how often a run has reached the situations in which most of etcd's bugs were
 // found. A campaign whose count is zero has not tested that situation, however many functions it has executed.
+import {NAMES} from '../../history/etcd-symbols.ts';
 import {notesAbout} from '../../history/notes.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {WatchLog} from '../../history/watch-log.ts';
@@ -64,10 +65,8 @@ export const countedSituations = (isModel: boolean): string[] =>
 /** Without those that the run has not reached. */
 export function situationCountsOf(run: Seen & Pick<RunRecord, 'plan'>): Record<string, number> {
   const {cluster} = run.plan as {readonly cluster?: {readonly goVariables?: Readonly<Record<string, number>>}};
-  const isSet = notesAbout(run.timeline, 'go-variables').some(({about}) =>
-    about.set.includes('mvcc.watchBatchMaxRevs'),
-  );
-  const batchRevisions = (isSet ? cluster?.goVariables?.['mvcc.watchBatchMaxRevs'] : undefined) ?? BATCH_REVISIONS;
+  const isSet = notesAbout(run.timeline, 'go-variables').some(({about}) => about.set.includes(NAMES.batchRevisions));
+  const batchRevisions = (isSet ? cluster?.goVariables?.[NAMES.batchRevisions] : undefined) ?? BATCH_REVISIONS;
   const counts = Object.entries(SITUATIONS).map(([name, {count}]) => [name, count(run, batchRevisions)] as const);
   return Object.fromEntries(counts.filter(([, count]) => count > 0));
 }

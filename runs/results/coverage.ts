@@ -1,10 +1,11 @@
 // runs/results/coverage.ts: the functions of a binary that a campaign has executed, by package, and
 // the changed lines.
+
 import {InputError} from '../../base/input-error.ts';
-import {unknownApiOf} from '../../cluster/engines/binary/api-schema.ts';
-import {locateBuild} from '../../cluster/engines/binary/build-file.ts';
+import {apiOf, unknownNamesIn} from '../../cluster/engines/binary/api-schema.ts';
 import {functionsOf, type KnownFunctions} from '../../cluster/engines/binary/etcd-functions.ts';
-import {buildsIn} from '../../history/overrides.ts';
+import {missingSymbolsOf} from '../../cluster/engines/binary/missing-symbols.ts';
+import {type Build, buildsIn} from '../../history/overrides.ts';
 import type {ChangedLines, Coverage, CoveredFunctions} from '../../reports/campaign/campaign-report.ts';
 import {nameOfLine} from '../../sim/linux/traps/stall-places.ts';
 import {changedLinesIn} from '../baseline/change/change.ts';
@@ -65,17 +66,21 @@ export function changedLinesOf({baseline}: CampaignSpec, {called}: Pick<Tally, '
   };
 }
 
-const untested = new WeakMap<CampaignSpec, readonly string[]>();
-
 /** Of all its binaries. Undefined: there is none, or a merge lacks their files. */
-export function untestedApiOf(spec: CampaignSpec): readonly string[] | undefined {
+function namesOfBuilds(spec: CampaignSpec, namesOf: (release: string, build: Build) => string[]): string[] | undefined {
   try {
-    const builds = Object.values(buildsIn(spec.overrides) ?? {});
-    const names = untested.get(spec) ?? [...new Set(builds.flatMap((build) => unknownApiOf(locateBuild(build)) ?? []))];
-    untested.set(spec, names);
-    return names.length === 0 ? undefined : names;
+    const names = Object.entries(buildsIn(spec.overrides) ?? {}).flatMap((entry) => namesOf(...entry));
+    return names.length === 0 ? undefined : [...new Set(names)];
   } catch (error) {
     if (error instanceof InputError) return undefined;
     throw error;
   }
 }
+
+export const untestedApiOf = (spec: CampaignSpec): string[] | undefined =>
+  namesOfBuilds(spec, (_, build) => unknownNamesIn(apiOf(build)));
+
+export const missingSymbolsIn = (spec: CampaignSpec): string[] | undefined =>
+  namesOfBuilds(spec, (release, build) =>
+    missingSymbolsOf(release, build).map(({name, uses}) => `${name} (for ${uses.join(' and ')})`),
+  );

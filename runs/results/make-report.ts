@@ -33,7 +33,7 @@ import {hasEarlierBuild, hasOnlyCost, isOwnBaseline, isPart, isReview, SEARCH, s
 import {nightOf} from '../state/record-night.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
 import {branchesOf} from './branches.ts';
-import {changedLinesOf, coverageOf, untestedApiOf} from './coverage.ts';
+import {changedLinesOf, coverageOf, missingSymbolsIn, untestedApiOf} from './coverage.ts';
 import {fixesIn} from './fixes.ts';
 import {KNOWN_MARKS} from './known-marks.ts';
 import {outcomeOf} from './outcome.ts';
@@ -135,6 +135,7 @@ function trustOf(input: ReportInput, entries: readonly Entry[], cost: CostSummar
     coverage: hasOnlyCost(spec) ? undefined : coverageOf(spec, tally),
     branches: branchesOf(spec, tally.decisions),
     untestedApi: untestedApiOf(spec),
+    missingSymbols: missingSymbolsIn(spec),
     untestedClient: untestedClientOf(spec),
     changedLines: hasOnlyCost(spec) ? undefined : changedLinesOf(spec, tally),
     experiments: tally.experiments.summary(spec.limits.firstPart ?? 0),

@@ -8,13 +8,14 @@ import {hashText} from '../../base/digest.ts';
 import {RECORD_FILE} from '../../base/run-files.ts';
 import {programHashesOf} from '../../cluster/engines/binary/etcd-functions.ts';
 import {engineOf, offers, releasesWithBinary} from '../../history/engine.ts';
-import {choiceOf, planFileIn, planFileOverride} from '../../history/overrides.ts';
+import {buildsIn, choiceOf, planFileIn, planFileOverride} from '../../history/overrides.ts';
 import {type Plan, releasesOf} from '../../scenarios/plan/plan.ts';
 import {missingIntermediary} from '../../scenarios/plan/setup-problem.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
 import {withIntermediaryStalls} from '../../scenarios/search/change-stalls.ts';
 import {type Limit, withLoweredLimit} from '../../scenarios/search/lowered-limits.ts';
 import type {Recipe} from '../../scenarios/search/recipe.ts';
+import {limitsOfServer} from '../baseline/change/changed-limits.ts';
 import {aimOf, seedsThatReach} from '../baseline/change/rare-functions.ts';
 import type {Job} from '../jobs/job.ts';
 import {isBeginning, jobOf, type LocalFiles} from '../local-files.ts';
@@ -32,6 +33,8 @@ const SHARED_FOLDER = 'reached';
 const NEW_ONE_IN = 4;
 /** The others keep the limits of the change, because only a wrong answer counts at a small one. */
 const LOWERED_ONE_IN = 3;
+/** Such a run can show only wrong answers. */
+const LOWERED_AT_NIGHT_ONE_IN = 10;
 
 /** For any machine. */
 export function measuredJob(spec: CampaignSpec, run: RunKey, local: LocalFiles): Job {
@@ -54,6 +57,11 @@ const isAboutChange = (spec: CampaignSpec, run: RunKey): boolean =>
   (spec.baseline?.changed.length ?? 0) > 0 && isBeginning(spec, run);
 
 function limitsToLower(spec: CampaignSpec, run: RunKey): readonly Limit[] {
+  if (spec.baseline === undefined) {
+    const build = Object.values(buildsIn(spec.overrides) ?? {}).at(-1);
+    const isTurn = roundOf(spec, run) % LOWERED_AT_NIGHT_ONE_IN === LOWERED_AT_NIGHT_ONE_IN - 1;
+    return isTurn && build?.flags !== undefined ? limitsOfServer(build) : [];
+  }
   const isTurn = isAboutChange(spec, run) && roundOf(spec, run) % LOWERED_ONE_IN === 1;
   return isTurn ? (spec.baseline?.largeLimits ?? []) : [];
 }

@@ -6,7 +6,9 @@ import {type Choices, voterNamed} from '../../cluster/probes/processes/choices.t
 import type {Examining} from '../../cluster/probes/processes/process-checks.ts';
 import type {ProcessSite} from '../../cluster/probes/processes/site.ts';
 import {isWithoutAnswer} from '../../cluster/probes/processes/unanswered.ts';
+import {clientAddress} from '../../cluster/protocol/etcdctl/commands.ts';
 import {NEEDS_TOKEN} from '../../cluster/protocol/generator/bindings.ts';
+import {type RawResult, rawCall} from '../../cluster/protocol/wire/raw-call.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {LeftOutName} from '../../history/left-out.ts';
 import type {Call, CallResult, Client} from '../../server-core/client/client.ts';
@@ -16,6 +18,7 @@ import {callTo, type Route} from './calls.ts';
 import {type Expected, expectResult, isExpected, WrongResult} from './expect.ts';
 import {Parts} from './parts.ts';
 
+const NEW_ROOT = {name: 'root', password: 'root-Tn5cR8'} as const;
 const AFTER_THE_STEPS = {index: 0, line: 'audit after the run'} as const;
 
 /** The state of the cluster does not allow a part. That says nothing about etcd, and the record lists it as left out. */
@@ -32,7 +35,7 @@ export class AuditorAfterRun extends Auditor {
   readonly findings: Finding[] = [];
   readonly begin: Examining['begin'];
   /** How the record names a part that is untestable now. */
-  leftOutAs: 'services' | 'duties' = 'services';
+  leftOutAs: 'services' | 'duties' | 'last-test' = 'services';
   private readonly leftOut: LeftOutName[];
   private token: string | undefined;
 
@@ -77,6 +80,27 @@ export class AuditorAfterRun extends Auditor {
     const left = this.cluster.running().filter((name) => !absent.includes(name));
     for (const {name, isUp} of members.everyone) if (isUp && !left.includes(name)) members.pause(name);
     yield* requests();
+  }
+
+  /** With the root of the run, or else with a new one. */
+  *enableAuth(): Fiber<void> {
+    const route = {member: this.stopped};
+    if (this.cluster.recorder.root === undefined) yield* this.answer(callTo('Auth/UserAdd', NEW_ROOT), route);
+    yield* this.answer(callTo('Auth/UserGrantRole', {user: 'root', role: 'root'}), route);
+    yield* this.ask('Auth/AuthEnable', {}, route);
+  }
+
+  /** One call at the member that gets SIGTERM, which no recorder sees. */
+  *sendBytes(path: string, message: Uint8Array, timeoutUs = this.cluster.waits.patienceUs): Fiber<RawResult> {
+    // That renews the token.
+    yield* this.ask('KV/Range', {key: 'etcdsim/'}, {member: this.stopped});
+    return yield* rawCall(this.env, {
+      address: clientAddress(this.stopped),
+      path,
+      message,
+      token: this.token,
+      timeoutUs,
+    });
   }
 
   /** Returns a response, or the error with which the service has decided. */

@@ -1,8 +1,10 @@
 // scenarios/audit/background-tasks.ts: what a member must do by itself within a time. No response is wrong if such a task
 // never runs, so each gets some work in the healthy cluster, and is then awaited.
+
 import {type Fiber, until} from '../../base/env/fiber.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {LogRecord} from '../../cluster/evidence/wal-tail.ts';
+import {NAMES} from '../../history/etcd-symbols.ts';
 import {finding} from '../../history/findings/finding.ts';
 import type {LeaseGrantResponse, LeaseLeasesResponse} from '../../server-core/etcdserverpb/lease-messages.ts';
 import type {PutResponse, RangeResponse} from '../../server-core/etcdserverpb/types.ts';
@@ -24,8 +26,6 @@ const LOOKS_PER_PERIOD = 4;
 /** The leader revokes expired leases at a limited rate, which a run can lower. etcd: leaseRevokeRate. */
 const LEASES_MAX = 12;
 const LONG_TTL = 600;
-/** It has no flag. */
-const CHECKPOINT_INTERVAL = 'lease.defaultLeaseCheckpointInterval';
 const NANOSECONDS_PER_US = 1_000;
 
 /** The work was done after `tookUs` at the latest. */
@@ -111,7 +111,8 @@ function hasCheckpoint(record: LogRecord): boolean {
 /** Without checkpoints, each new leader would begin the time of a long lease again. This one needs the WAL, too. */
 const leaseIsCheckpointed: Task = function* (auditor, member) {
   if (!(auditor instanceof AuditorAfterRun) || auditor.flagsOf(member).leaseCheckpoint !== true) return undefined;
-  const intervalUs = (auditor.site.goVariables?.[CHECKPOINT_INTERVAL] ?? Number.POSITIVE_INFINITY) / NANOSECONDS_PER_US;
+  const intervalUs =
+    (auditor.site.goVariables?.[NAMES.checkpointInterval] ?? Number.POSITIVE_INFINITY) / NANOSECONDS_PER_US;
   const wal = intervalUs > PERIOD_US_MAX ? undefined : yield* wholeWal(auditor, member);
   if (wal === undefined) return undefined;
   const {id} = yield* auditor.ask<LeaseGrantResponse>('Lease/LeaseGrant', {ttl: LONG_TTL}, {member});

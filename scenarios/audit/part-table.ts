@@ -11,6 +11,7 @@ import {auditDamagedValue, hashCheckOf} from './damaged-value.ts';
 import {auditSizes} from './database-sizes.ts';
 import {auditDowngradeJob} from './downgrade-job.ts';
 import {auditRoutes} from './gateway.ts';
+import {makeLastTest} from './last-tests/last-tests.ts';
 import {auditLoneMember} from './lone-member.ts';
 import {auditPages, auditProxyPages} from './probes.ts';
 import {auditServices} from './services.ts';
@@ -46,6 +47,7 @@ export const PART_TABLE: Readonly<Record<string, ScriptedPart>> = {
   sizes: {audit: 'maintenance', afterRun: 'without alarm', run: auditSizes},
   tasks: {audit: 'watches', afterRun: 'without alarm', isChosen: awaitsTasks, run: auditTasks},
   purge: {afterRun: 'without alarm', isChosen: awaitsTasks, run: auditPurge},
+  'last test': {afterRun: 'last', isChosen: ({choices}) => choices.last !== undefined, run: makeLastTest},
   'damaged value': {afterRun: 'last', isChosen: comparesHashes, run: auditDamagedValue},
   'damaged files': {afterRun: 'last', isChosen: damagesFiles, run: auditDamagedFiles},
   alone: {audit: 'members', afterRun: 'last', isChosen: losesQuorum, run: auditLoneMember},

@@ -13,10 +13,10 @@ const ALL = {who: 'all'};
 
 const call = (rpc, request = {}, more = {}) => ({op: 'call', rpc, request, ...more});
 
-function run({cluster, calls = [], ...parts}, system, seed = 1) {
+function run({cluster, world, calls = [], ...parts}, system, seed = 1) {
   const plan = {
     cluster: {release: '3.7.5', memberCount: 1, electionTicks: 5, ...cluster},
-    world: {system},
+    world: {...world, system},
     traffic: {clientCount: 1, operationsPerSecond: 0.5, watcherCount: 0},
     requests: [{atUs: 1.5 * SECOND, target: ALL, calls}],
     safetyUs: 3 * SECOND,
@@ -43,8 +43,8 @@ describe.runIf(FOLDERS['3.5.16'] && FOLDERS['3.7.5'])('runs on another system', 
   });
 
   test('keep the new files on which etcd is known to rely, unless the disk is strict', () => {
-    const plan = {calls: [puts], faults: [powerCut]};
-    const systemsOn = (system) => [1, 2, 3, 4].flatMap((seed) => run(plan, system, seed).findings.map((one) => one.system));
+    const plan = {world: {powerCutLoses: ['wal']}, calls: [puts], faults: [powerCut]};
+    const systemsOn = (system) => run(plan, system).findings.map((one) => one.system);
     expect(systemsOn('strict-renames')).toEqual([]);
     expect(new Set(systemsOn('strict-disk'))).toEqual(new Set(['strict-disk']));
   });

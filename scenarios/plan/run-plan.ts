@@ -255,6 +255,8 @@ function simulatedClusterOf(
       ...(powerCutLoses && {losesAtPowerCut: (path) => powerCutLoses.includes(roleOf(path))}),
       ...(system && DISKS[system]),
     },
+    // A loop that accepts connections can spin after an error. The guard is too slow for all runs.
+    guardsSelects: tls !== undefined && faults.some(({kind}) => kind === 'no-descriptors'),
     hasCoarseClock: system === 'coarse-clock',
     walSegmentBytes: cluster.walSegmentBytes,
     goVariables: {...cluster.goVariables, ...cluster.loweredLimits},

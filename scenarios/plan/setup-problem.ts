@@ -2,12 +2,14 @@
 // a flag that they lack. That is never a verdict about etcd.
 
 import {SetupProblem} from '../../base/input-error.ts';
+import {similarNames} from '../../base/nearest.ts';
 import {needsBinaryFor} from '../../cluster/clients/intermediary/intermediary.ts';
 import {locateBuild, noDriverIn} from '../../cluster/engines/binary/build-file.ts';
 import {restoreTools, toolNextTo} from '../../cluster/engines/binary/tool-commands.ts';
 import type {Engine} from '../../history/engine.ts';
 import type {Build} from '../../history/overrides.ts';
 import {usesDriver} from '../../history/uses-driver.ts';
+import {FAILPOINT_NAMES} from '../../server-core/release/failpoints.ts';
 import {hasRaceDetector} from '../../sim/linux/executable/go-build.ts';
 import {requireFlags} from './binary-flags.ts';
 import {newestReleaseOf, type Plan} from './plan-schema.ts';
@@ -39,8 +41,19 @@ export function missingIntermediary(plan: Plan, engine: Engine): SetupProblem | 
   return usesDriver(plan) && build !== undefined && build.driver === undefined ? noDriverIn(build) : undefined;
 }
 
+/** A plan is also run on binaries that lack its failpoint, such as a baseline. Its record then says that the fault was idle. */
+function unknownFailpoint({faults}: Plan, engine: Engine): SetupProblem | undefined {
+  const names = faults.flatMap((fault) => (fault.kind === 'failpoint' ? fault.name : []));
+  const [unknown] = new Set(names).difference(new Set(FAILPOINT_NAMES));
+  if (unknown === undefined || engine.program === 'binary') return undefined;
+  const near = similarNames(unknown, FAILPOINT_NAMES, 3).join(', ');
+  return new SetupProblem(
+    `faults: the model has no failpoint '${unknown}'; ${near ? `nearest: ${near}` : 'see docs/plans.md'}`,
+  );
+}
+
 export function setupProblemOf(plan: Plan, engine: Engine): SetupProblem | undefined {
-  const missing = missingIntermediary(plan, engine);
+  const missing = missingIntermediary(plan, engine) ?? unknownFailpoint(plan, engine);
   if (missing !== undefined || engine.program === 'model' || engine.clock === 'real') return missing;
   const hasDetector = (): boolean => Object.values(engine.binaries).some((one) => hasRaceDetector(locateBuild(one)));
   const needsDetector = engine.only?.some(({as}) => as === 'race') === true;

@@ -18,7 +18,8 @@ export const LOWERED_WAIT_NS_MIN = 200e6;
 const TIMED_TOPICS: readonly string[] = ['lease', 'auth'];
 
 function isWrongAtAnySize(finding: Finding, isWaitLowered: boolean): boolean {
-  const isTimed = isWaitLowered && TIMED_TOPICS.includes(checkNamed(finding.check).topic);
+  const isTimed =
+    isWaitLowered && (TIMED_TOPICS.includes(checkNamed(finding.check).topic) || finding.rule === 'task-too-early');
   return ['security', 'data'].includes(severityOf(finding)) && !isTimed;
 }
 

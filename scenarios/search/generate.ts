@@ -28,6 +28,7 @@ import {explore} from './space/explore.ts';
 import {type DrawnFaultKind, FAULTS} from './space/faults.ts';
 import {type IntermediaryScene, withIntermediary} from './space/intermediaries.ts';
 import {quietTime, shortLease} from './space/loads.ts';
+import {newFailpointsOf, withNewFailpoints} from './space/new-failpoints.ts';
 import {fewOf, oneIn, type Percents, subsetOf} from './space/odds.ts';
 import {probes} from './space/probes.ts';
 import {PROCEDURES} from './space/procedures.ts';
@@ -263,5 +264,6 @@ export function generatePlan(base: Plan, mix: ListedMix, frame: Frame, random: R
   const secured = withTlsForSome(flagged, engine, random.stream('tls'));
   const rude =
     mix.hasIntermediaries === true ? withRudeConnections(secured, engine, random.stream('rudeness')) : secured;
-  return withExamination(withSystem(rude, engine, random.stream('system')), random.stream('examination'));
+  const aimed = withNewFailpoints(rude, newFailpointsOf(engine), random.stream('new failpoints'));
+  return withExamination(withSystem(aimed, engine, random.stream('system')), engine, random.stream('examination'));
 }

@@ -25,6 +25,7 @@ import {isOutput} from './calls/outputs.ts';
 import {debuggerOf} from './debugger/attach.ts';
 import {Descriptor, Output} from './descriptors/descriptor.ts';
 import {FileLocks} from './descriptors/file-locks.ts';
+import {GivenFile} from './descriptors/files.ts';
 import {OPTION_CALLS} from './descriptors/socket-options.ts';
 import {ElfFile} from './executable/elf-file.ts';
 import {hasRaceDetector, needsClockJitter} from './executable/go-build.ts';
@@ -204,9 +205,11 @@ class SupervisedProcess implements Supervision {
       const failpoint = failpointIn(text);
       if (failpoint !== undefined) return env.failpoints.armed ? env.failpoints.hit(failpoint) : undefined;
       spec.output(text);
+      machine.log.reader?.(text);
       return machine.log.wait();
     });
-    this.descriptors = [new Descriptor(), output, output];
+    const input = spec.input === undefined ? new Descriptor() : new GivenFile('/dev/stdin', Buffer.from(spec.input));
+    this.descriptors = [input, output, output];
     this.debugger = debuggerOf(this);
     this.leaveCore = spec.keepsAllCores === true ? () => undefined : shareCore();
     try {

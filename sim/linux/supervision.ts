@@ -90,6 +90,8 @@ export interface LinuxSpec {
   readonly keepsAllCores?: boolean | undefined;
   /** A deliberate defect: fsync and fdatasync do nothing. */
   readonly ignoresSyncs?: boolean;
+  /** Standard input. Absent: it is empty. */
+  readonly input?: string | undefined;
   /** Receives standard output and standard error. */
   output(text: string): void;
   /** One of the calls of outputs.ts begins, at this time of the world. */

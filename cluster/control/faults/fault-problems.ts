@@ -39,7 +39,7 @@ export function* failpointProblems({
   how,
   delayUs,
 }: Pick<Extract<Fault, {kind: 'failpoint'}>, 'name' | 'how' | 'delayUs'>): Generator<Problem> {
-  if (how === 'error' && !FAILPOINTS_WITH_ERROR.includes(name)) {
+  if (how === 'error' && !FAILPOINTS_WITH_ERROR.some((one) => one === name)) {
     yield {at: 'how', message: `etcd returns no error at ${name}; it does at ${FAILPOINTS_WITH_ERROR.join(' and ')}`};
   }
   if (how === 'delay' && delayUs === undefined) yield {at: 'delayUs', message: 'this setting is missing; how is delay'};

@@ -2,6 +2,7 @@
 // the start of the run.
 
 import {z} from 'zod';
+import {FAILPOINT_NAMES} from '../../../server-core/release/failpoints.ts';
 import {AWAITED_STATE_NAMES} from '../../evidence/awaited-states.ts';
 import {TIME_US_MAX, whole} from '../../setup/limits.ts';
 import {type CurrentStep, labelSchema, STEP_KINDS} from '../../setup/steps/steps.ts';
@@ -42,6 +43,15 @@ export const whenSchema = z.strictObject({
   afterUs: us.optional(),
 });
 
+/** A binary can have others than the model. */
+const failpointName = z.union([
+  z.enum(FAILPOINT_NAMES),
+  z
+    .string()
+    .regex(/^\w{1,100}$/)
+    .meta({examples: ['raftAfterSave']}),
+]);
+
 const lasting = {atUs: us, durationUs: us, when: whenSchema.optional()};
 
 const fault = <Kind extends keyof FaultSettings>(kind: Kind) =>
@@ -80,9 +90,11 @@ export const faultSchema = z.discriminatedUnion('kind', [
     'fsync of a directory succeeds but does nothing: the next power cut may remove new names',
   ),
   fault('clock').describe('the wall clock jumps by stepUs for good, and clocks drift for durationUs'),
-  fault('failpoint').describe(
-    'what happens if the member reaches a failpoint of etcd within durationUs: it crashes (kill, power-off) and is restarted after that, waits for delayUs each time, or returns an error',
-  ),
+  fault('failpoint')
+    .extend({name: failpointName})
+    .describe(
+      'what happens if the member reaches a failpoint of etcd within durationUs: it crashes (kill, power-off) and is restarted after that, waits for delayUs each time, or returns an error',
+    ),
   fault('function').describe(
     'once within durationUs, when a binary calls a Go function that matches name, the goroutine stalls for delayUs; with kill or power-off, the member then crashes',
   ),

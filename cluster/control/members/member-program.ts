@@ -15,7 +15,7 @@ export const CLIENT_PORT = 2379;
 
 /** What a program gets from the cluster in which it runs. */
 export interface ProgramPlace
-  extends Pick<ClusterPort, 'recorder' | 'watches' | 'historyOf' | 'files' | 'nowUs' | 'urls'> {
+  extends Pick<ClusterPort, 'recorder' | 'watches' | 'historyOf' | 'files' | 'nowUs' | 'at' | 'urls'> {
   readonly sim: World;
   /** The present moment, for findings. */
   place(): {readonly atUs: number; readonly atEvent: number};

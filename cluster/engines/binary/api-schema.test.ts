@@ -1,6 +1,6 @@
 import {gzipSync} from 'node:zlib';
 import {expect, test} from 'vitest';
-import {unknownApiIn} from './api-schema.ts';
+import {apiIn, unknownNamesIn} from './api-schema.ts';
 
 const part = (number, ...contents) => {
   const bytes = Buffer.concat(contents.map((one) => Buffer.from(one)));
@@ -8,12 +8,14 @@ const part = (number, ...contents) => {
   return Buffer.concat([Buffer.from([(number << 3) | 2, ...length]), bytes]);
 };
 const field = (name, type) => part(2, part(1, name), ...(type === undefined ? [] : [part(6, `.etcdserverpb.${type}`)]));
-const method = (name, input) => part(2, part(1, name), part(2, `.etcdserverpb.${input}`));
+const method = (name, input) =>
+  part(2, part(1, name), part(2, `.etcdserverpb.${input}`), part(3, `.etcdserverpb.${name}Response`));
 
 const DESCRIPTOR = Buffer.concat([
   part(1, 'rpc.proto'),
   part(2, 'etcdserverpb'),
   part(4, part(1, 'RangeRequest'), field('key')),
+  part(4, part(1, 'RangeResponse'), field('count'), field('token')),
   part(4, part(1, 'PutRequest'), field('key'), field('ttl')),
   part(4, part(1, 'RequestOp'), field('request_put', 'PutRequest')),
   part(4, part(1, 'TxnRequest'), field('success', 'RequestOp')),
@@ -28,10 +30,10 @@ const inBinary = (bytes) =>
 test.each([
   ['as it is', DESCRIPTOR],
   ['compressed', compressed()],
-])('a descriptor %s shows a new RPC, and a new field inside a request', (_, bytes) => {
-  expect(unknownApiIn(inBinary(bytes))).toEqual(['KV/Scan', 'PutRequest.ttl']);
+])('a descriptor %s shows a new RPC, a new field inside a request, and one of a response', (_, bytes) => {
+  expect(unknownNamesIn(apiIn(inBinary(bytes)))).toEqual(['KV/Scan', 'PutRequest.ttl', 'RangeResponse.token']);
 });
 
 test('a binary without descriptors has no answer', () => {
-  expect(unknownApiIn(inBinary(Buffer.alloc(0)))).toBeUndefined();
+  expect(apiIn(inBinary(Buffer.alloc(0)))).toBeUndefined();
 });

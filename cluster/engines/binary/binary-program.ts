@@ -4,8 +4,10 @@ import {posix} from 'node:path';
 import type {Env} from '../../../base/env/env.ts';
 import {after, type Fiber, select} from '../../../base/env/fiber.ts';
 import {Promised} from '../../../base/env/sync.ts';
+import type {GoFrame} from '../../../base/go-process.ts';
 import {InputError, MissingProgram, SetupProblem} from '../../../base/input-error.ts';
 import {printable} from '../../../base/printable.ts';
+import {placeOf, stackText} from '../../../checkers/processes/go-stacks.ts';
 import {finding} from '../../../history/findings/finding.ts';
 import {nameOfProgram} from '../../../history/go-program.ts';
 import {noteOf} from '../../../history/notes.ts';
@@ -175,6 +177,8 @@ export class BinaryProgram implements MemberProgram {
       isOneOfMany: given.initialCluster.length > MEMBERS_WITH_FULL_HEAP,
       savesWakeUps: options.savesWakeUps,
       hasCoarseClock: options.hasCoarseClock,
+      guardsSelects: options.guardsSelects === true,
+      spins: (addresses) => this.endSpin(machine, framesOf(path, addresses)),
       isMetered: options.isMetered,
       keepsAllCores: options.keepsAllCores,
       ignoresSyncs: options.defects?.acknowledgeBeforeFsync === true,
@@ -197,6 +201,14 @@ export class BinaryProgram implements MemberProgram {
     const process = startLinuxProcess(machine, `etcd ${release}`, spec, this.turnOf(name, given, servesPeers));
     const etcd: RunningEtcd = {release, flags, path, process, output, accepting, hasDiskFailed: false};
     this.running.set(name, etcd);
+  }
+
+  /** The rest of the run would cost many times as much with that goroutine. */
+  private endSpin(machine: Machine, stack: readonly GoFrame[]): void {
+    const {cluster} = this;
+    const facts = {member: machine.name, place: placeOf(stack), stack: stackText(stack)};
+    cluster.recorder.report(finding('goroutine-spins', {...facts, ...cluster.place()}));
+    cluster.at(cluster.nowUs(), () => machine.kill('it spins'));
   }
 
   private noteUnrecognised(member: string, path: string, program: string): void {

@@ -74,7 +74,7 @@ export class GuestPrograms implements Guests {
   }
 
   start(command: GuestCommand): GuestProcess {
-    const {host, release, program, args, variables, integers, givenFiles = FILES, printed, service} = command;
+    const {host, release, program, args, variables, integers, input, givenFiles = FILES, printed, service} = command;
     const path = pathOf(command, this.buildOf(release));
     const machine = this.machine(host);
     const [serves, ended] = [new Promised<void>(), new Promised<string>()];
@@ -92,6 +92,7 @@ export class GuestPrograms implements Guests {
       variables: {...unsupportedPlatform(release), ...variables},
       files: givenFiles,
       integers,
+      input,
       savesWakeUps: true,
       functions: () => functionSpecOf(path),
       coverage: coverageOf(path),
@@ -110,7 +111,7 @@ export class GuestPrograms implements Guests {
       service?.ended(isKilled ? undefined : {reason, stack: output.stack, output: output.text});
     };
     this.running.set(host, {process, isService: service !== undefined, ended: finish});
-    return {serves, ended, crash: () => crash, terminate: () => process.terminate()};
+    return {serves, ended, crash: () => crash, terminate: () => process.terminate(), kill: () => machine.kill()};
   }
 
   /** Must be called when a process has ended. True: it was one of these, and etcdsim has not failed in a service. */

@@ -1,4 +1,4 @@
-// runs/baseline/differential/tool-help.ts: the subcommands of a tool, from its help. That has cobra's usual form, or up to 3.5 etcd's own.
+// cluster/engines/binary/tool-help.ts: the subcommands of a tool, from its help. That has cobra's usual form, or up to 3.5 etcd's own.
 
 export interface Subcommand {
   readonly words: readonly string[];
@@ -17,9 +17,10 @@ const sectionsOf = (help: string, heading: RegExp): string[] =>
     return heading.test(first) ? lines : [];
   });
 
-function namesIn(help: string): string[][] {
+/** The subcommands that this help lists. */
+export function namesIn(help: string): string[][] {
   const names = sectionsOf(help, /^(?!Use ).*commands:?$/i).map((line) =>
-    /^(?:\t([a-z][a-z -]*)\t| {2}([a-z][a-z-]*) )/.exec(line),
+    /^(?:(?:\t| {2})([a-z][a-z -]*)\t| {2}([a-z][a-z-]*) )/.exec(line),
   );
   return names.flatMap((found) => (found === null ? [] : [(found[1] ?? found[2] ?? '').split(' ')]));
 }

@@ -22,6 +22,8 @@ export interface SimulatedOptions extends WorldOptions {
   readonly disk?: Partial<DiskOptions>;
   /** For binaries: see LinuxSpec. */
   readonly hasCoarseClock?: boolean;
+  /** The same. A member whose goroutine spins around a `select` is then reported and killed. */
+  readonly guardsSelects?: boolean;
   /** Files that flags such as --auth-token name, by path. */
   readonly keyFiles?: ReadonlyMap<string, Uint8Array>;
   /** Size of a WAL segment; etcd has no flag for it. */

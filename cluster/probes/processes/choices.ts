@@ -4,10 +4,36 @@ import {z} from 'zod';
 import type {Random} from '../../../base/random.ts';
 import {type PlannedCall, requestCountOf} from '../../clients/requests/request-schema.ts';
 import {memberName} from '../../control/faults/fault-schema.ts';
+import {whole} from '../../setup/limits.ts';
 import {hasRepeatedCall} from './repetition.ts';
 
 const DAMAGE_NAMES = ['changed-bit', 'missing-wal-file', 'missing-database'] as const;
 export type DamageName = (typeof DAMAGE_NAMES)[number];
+
+/** scenarios/audit/last-tests/ has them. */
+export const LAST_TESTS = [
+  'options',
+  'extra-argument',
+  'timeout',
+  'get',
+  'txn',
+  'permission',
+  'save',
+  'read',
+  'restore',
+  'damaged-backup',
+  'defrag',
+  'mirror',
+  'secrets',
+  'flag-edges',
+  'ranges',
+  'encodings',
+  'revocation',
+  'two-locks',
+  'silent-leader',
+  'new-api',
+] as const;
+export type LastTestName = (typeof LAST_TESTS)[number];
 
 export const examinationSchema = z.strictObject({
   member: memberName.optional().describe('the voter whose pages and background tasks are tested'),
@@ -24,6 +50,10 @@ export const examinationSchema = z.strictObject({
     .array(z.enum(DAMAGE_NAMES))
     .optional()
     .describe('the first of these that is possible is made to the files of a single voter'),
+  last: z
+    .strictObject({test: z.enum(LAST_TESTS), pick: whole(0, 1_000_000_000)})
+    .optional()
+    .describe('the last test, in place of the destructive ones; pick chooses its commands and requests'),
 });
 
 export type Choices = z.infer<typeof examinationSchema>;

@@ -11,6 +11,7 @@ import {
   keyed,
   objectsIn,
 } from '../../../checkers/processes/holdings.ts';
+import {type EtcdSymbol, SYMBOLS} from '../../../history/etcd-symbols.ts';
 import {PAGES_PORT} from '../../../server-core/server/listeners.ts';
 import {CLIENT_PORT} from '../../control/members/member-program.ts';
 import {textOf} from '../../protocol/generator/bindings.ts';
@@ -22,16 +23,16 @@ export function scaleOf({inspection}: Examined, {members}: ProcessSite, entryCou
   const opened = inspection.opened();
   const segments = opened.filter(({name, stack, isOrphan}) => name.endsWith('.wal') && stack.length > 0 && !isOrphan);
   const stacks = (inspection.goroutines() ?? []).map((goroutine) => goroutine.stack());
-  const countIn = (loop: string): number =>
-    stacks.filter((stack) => stack.some(({name}) => name.endsWith(loop))).length;
+  const countIn = ({pattern}: EtcdSymbol): number =>
+    stacks.filter((stack) => stack.some(({name}) => pattern.test(name))).length;
   return {
     'raft entry': entryCount,
     'WAL file': new Set(segments.map(({name}) => name)).size,
     peer: members.everyone.length - 1,
     connection: opened.filter(({kind}) => kind === 'connection').length,
     // The driver has a client for each member and user.
-    'client with a session': Math.max(1, countIn('(*lessor).deadlineLoop')),
-    cache: countIn('(*Cache).getWatchLoop'),
+    'client with a session': Math.max(1, countIn(SYMBOLS.keepAliveLoop)),
+    cache: countIn(SYMBOLS.cacheLoop),
     process: 1,
   };
 }

@@ -6,6 +6,7 @@ import {MissingProgram} from '../../../base/input-error.ts';
 import type {Holdings} from '../../../checkers/processes/holdings.ts';
 import {LeakReadings} from '../../../checkers/processes/leaks.ts';
 import type {Finding} from '../../../history/findings/finding.ts';
+import {missingSymbolsOf} from '../../engines/binary/missing-symbols.ts';
 import {votersOf} from '../experiments/reset.ts';
 import type {Action, ActionLog, GroupAction} from './action-log.ts';
 import {holdingsOf, raftIndexOf, type Wanted} from './holdings.ts';
@@ -169,6 +170,13 @@ export interface LeaksResult {
   readonly repeated?: readonly number[];
 }
 
+/** If etcd has renamed a holder, what that may keep would look like a leak. */
+function hasAllBounds({port: {engine}}: ProcessSite, {rule}: Finding): boolean {
+  const builds = engine.program === 'binary' && engine.clock === 'virtual' ? Object.entries(engine.binaries) : [];
+  const missing = builds.flatMap(([release, build]) => missingSymbolsOf(release, build));
+  return !missing.some(({uses}) => uses.some((use) => use === rule));
+}
+
 export function* findLeaks(site: ProcessSite, log: ActionLog, choices: LeakChoices): Fiber<LeaksResult> {
   yield* leave(site);
   const all = examinedIn(site);
@@ -178,10 +186,12 @@ export function* findLeaks(site: ProcessSite, log: ActionLog, choices: LeakChoic
     try {
       const result = yield* leaksIn(site, trial);
       isComplete &&= result.isComplete;
+      const findings = result.findings.filter((one) => hasAllBounds(site, one));
+      isComplete &&= findings.length === result.findings.length;
       // The next trial would mostly find the same leak again.
-      if (result.findings.length === 0) continue;
+      if (findings.length === 0) continue;
       const repeated = [...log.ids].flatMap(([action, id]) => (trial.actions.includes(action) ? [id] : []));
-      return {findings: result.findings, isComplete, ...(!trial.wanted.memory && {repeated})};
+      return {findings, isComplete, ...(!trial.wanted.memory && {repeated})};
     } catch (error) {
       if (!(error instanceof MissingProgram)) throw error;
       isComplete = false;

@@ -53,6 +53,7 @@ export interface Rpc {
   readonly streaming: boolean;
   readonly definition: MethodDefinition<object, object>;
   readonly requestType: string;
+  readonly responseType: string;
 }
 
 export interface Codec {
@@ -153,8 +154,9 @@ export function loadCodec(): Codec {
     for (const [method, given] of Object.entries(entry as Readonly<Record<string, MethodDefinition<object, object>>>)) {
       const name = `${shortName}/${method}`;
       const requestType = (given.requestType.type as {name: string}).name;
+      const responseType = (given.responseType.type as {name: string}).name;
       const streaming = given.requestStream || given.responseStream;
-      rpcs.set(name, {name, path: given.path, streaming, definition: given, requestType});
+      rpcs.set(name, {name, path: given.path, streaming, definition: given, requestType, responseType});
     }
   }
   return {

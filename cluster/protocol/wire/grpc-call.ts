@@ -38,7 +38,10 @@ const RESETS: readonly (readonly [string, GrpcCode])[] = [
   ['CANCEL', 'Canceled'],
 ];
 
-function headerBlockOf({method, metadata}: CallStart, authority: string): Uint8Array {
+export function headerBlockOf(
+  {method, metadata}: {readonly method: string} & Pick<CallStart, 'metadata'>,
+  authority: string,
+): Uint8Array {
   let block = POST_HTTP + encodeHeader(':path', method) + encodeHeader(':authority', authority) + GRPC_HEADERS;
   const certified = certificateNameOf(metadata?.token);
   // These connections have no TLS, so the driver makes such a call with that user's certificate.

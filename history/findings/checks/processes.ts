@@ -39,6 +39,18 @@ export const PROCESS_CHECKS = {
     'etcd documentation, "etcd persistent storage files"',
     {harm: 'hidden'},
   ),
+  agreement: ofProcess(
+    'Answers *disagree* or come late',
+    "requests that mean the same get the same answer, a revoked permission ends, and etcd's timeouts bound its waits",
+    'rpc.proto; Protocol Buffers, "Encoding"; etcd documentation, "Role-based access control" and "Failure modes"',
+    {harm: 'wrong-answer', group: 'api'},
+  ),
+  tools: ofProcess(
+    'A *tool* fails',
+    'etcdctl and etcdutl do what their help says, leave nothing half done, and no secret is logged',
+    'the help of each command; the fixes of etcd #22522 and #22542',
+    {harm: 'wrong-answer'},
+  ),
   'recovered-panic': ofProcess(
     'A process *panicked* and recovered',
     'no request makes the code of etcd panic',

@@ -82,6 +82,15 @@ export const PROCESS_RULES = {
     'A stream never ends',
     ({method}) => method,
   ),
+  'goroutine-spins': named(
+    rule(
+      'hangs',
+      ({member, place}: Names<'member' | 'place'>) =>
+        `a goroutine of ${member} looped in ${place} without ever blocking, so etcdsim killed the member`,
+    ),
+    'A goroutine spins',
+    ({place}) => place,
+  ),
   'shutdown-hangs': withTitle(
     rule(
       'hangs',

@@ -4,6 +4,7 @@ import type {Env} from '../../../base/env/env.ts';
 import {type Fiber, sleepUs} from '../../../base/env/fiber.ts';
 import type {Meters, Reading} from '../../../cluster/probes/experiments/meters.ts';
 import {SETTLE_US} from '../../../cluster/probes/experiments/trial.ts';
+import {SYMBOLS} from '../../../history/etcd-symbols.ts';
 import {
   amountOf,
   type Collected,
@@ -31,7 +32,7 @@ const COLLECTIONS_US = [0, 90_000, 180_000];
 const AFTER_COLLECTION_US = 2_000;
 
 /** Since 3.6, each hundredth entry causes a snapshot in memory, whatever its request is. etcd: memorySnapshotCount. */
-const OF_SNAPSHOTS = /^etcdserver\.\(\*EtcdServer\)\.(?:snapshot|compactRaftLog)$/;
+const OF_SNAPSHOTS = SYMBOLS.snapshotInMemory.pattern;
 
 const bytesOf = (cost: Cost): number => cost.allocatedBytes?.total ?? 0;
 

@@ -5,6 +5,7 @@ import {dirname, join} from 'node:path';
 import {gatewayRoutesOf} from '../../../cluster/engines/binary/api-schema.ts';
 import {locateBuild, locateDriver, sha256Of, supervisedOutput} from '../../../cluster/engines/binary/build-file.ts';
 import {isOutsideMembers} from '../../../cluster/engines/binary/outside-members.ts';
+import {subcommandIn, subcommandsOf} from '../../../cluster/engines/binary/tool-help.ts';
 import {MIXED_CLUSTER} from '../../../reports/baseline/differential-summary.ts';
 import {minorBefore} from '../../../scenarios/search/space/procedures.ts';
 import {flagsInHelp, nameOfSetting, optionsOf} from '../../../scenarios/search/space/settings.ts';
@@ -37,7 +38,6 @@ import {groupsOfFlags, scriptOfStart, scriptsOfTls} from './tables/starts.ts';
 import {STATES, scriptsOfState} from './tables/states.ts';
 import {scriptsOfProxy, scriptThrough, scriptWithoutQuorum, scriptWithUsers} from './tables/through.ts';
 import {scriptsOfVersions} from './tables/versions.ts';
-import {subcommandIn, subcommandsOf} from './tool-help.ts';
 
 /** What later batches need from earlier ones. */
 export interface Earlier {

@@ -2,9 +2,18 @@
 import type {Random} from '../../../base/random.ts';
 import {isWrite} from '../../../cluster/clients/requests/request-contents.ts';
 import {apiCallsOf, type RequestGroup} from '../../../cluster/clients/requests/request-schema.ts';
-import {drawChoices, drawMeasuredGroup} from '../../../cluster/probes/processes/choices.ts';
+import {apiOf, newPartsOf} from '../../../cluster/engines/binary/api-schema.ts';
+import {
+  type Choices,
+  drawChoices,
+  drawMeasuredGroup,
+  LAST_TESTS,
+  type LastTestName,
+} from '../../../cluster/probes/processes/choices.ts';
 import {joiningNames} from '../../../cluster/setup/steps/steps.ts';
+import type {Engine} from '../../../history/engine.ts';
 import {initialNames, type Plan} from '../../plan/plan-schema.ts';
+import {oneIn} from './odds.ts';
 
 /** Marks at most one group. One that waits for a state may never be sent. */
 function withMeasuredGroup({requests = [], through, cluster}: Plan, random: Random): RequestGroup[] {
@@ -18,9 +27,28 @@ function withMeasuredGroup({requests = [], through, cluster}: Plan, random: Rand
   return requests.map((group) => (group === chosen ? {...group, measuresMemory} : group));
 }
 
-export function withExamination(plan: Plan, random: Random): Plan {
+/** Those that draw among all subcommands or flags need more runs than the others. */
+const REPEATED: readonly LastTestName[] = ['options', 'options', 'timeout', 'timeout', 'flag-edges', 'extra-argument'];
+
+function hasNewRequests(engine: Engine): boolean {
+  const build = engine.program === 'binary' && engine.clock === 'virtual' && Object.values(engine.binaries).at(-1);
+  const api = build && build.flags !== undefined ? apiOf(build) : undefined;
+  return api !== undefined && newPartsOf(api).some(({isOfResponse}) => !isOfResponse);
+}
+
+/** Half of the runs get one. */
+function drawLastTest({cluster}: Plan, engine: Engine, random: Random): Pick<Choices, 'last'> {
+  const fitting = LAST_TESTS.filter(
+    (name) => name !== 'new-api' && (name !== 'silent-leader' || cluster.memberCount > 1),
+  );
+  const test = oneIn(random, 4) && hasNewRequests(engine) ? 'new-api' : random.pick([...fitting, ...REPEATED]);
+  return oneIn(random, 2) ? {last: {test, pick: random.below(1_000_000)}} : {};
+}
+
+export function withExamination(plan: Plan, engine: Engine, random: Random): Plan {
   if (plan.checksProcesses !== true) return plan;
   const names = initialNames(plan);
-  const examination = drawChoices([...names, ...joiningNames(plan.steps, names)], random);
+  const choices = drawChoices([...names, ...joiningNames(plan.steps, names)], random);
+  const examination = {...choices, ...drawLastTest(plan, engine, random.stream('last'))};
   return {...plan, examination, ...(plan.requests && {requests: withMeasuredGroup(plan, random.stream('memory'))})};
 }

@@ -5,6 +5,7 @@ import {SECOND_US} from '../../../base/time-units.ts';
 import type {PlannedCall} from '../../../cluster/clients/requests/request-schema.ts';
 import type {Fault} from '../../../cluster/control/faults/fault-schema.ts';
 import {reference} from '../../../cluster/protocol/generator/arbitraries.ts';
+import {NAMES} from '../../../history/etcd-symbols.ts';
 import {burst, call, read, sleep, USUAL_KEYS} from './calls.ts';
 import {drawFault} from './faults.ts';
 import {anyScale, oneIn} from './odds.ts';
@@ -99,7 +100,7 @@ export function slowExit(scene: Scene): Episode {
     atUs: 0,
     durationUs: 5 * SECOND_US,
     target: named(member),
-    name: 'osutil.Exit',
+    name: NAMES.exit,
     how: 'stall',
     afterHits: 1,
     delayUs,

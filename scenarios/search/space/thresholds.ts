@@ -9,7 +9,7 @@ export const SIZE_NAME = /batch|chunk|limit|max|len$|size|bytes/i;
 export const TIMER_VARIABLE = /interval|period|ttl|time|delay/i;
 
 /** etcd: the packages of server/storage, server/lease and server/auth. The others limit what clients and peers may send. */
-const OF_STORAGE = /^(?:mvcc|backend|wal|lease|auth)\./;
+export const OF_STORAGE = /^(?:mvcc|backend|wal|lease|auth)\./;
 /** A flag replaces a default, and the memory map must keep its size. */
 const NOT_A_THRESHOLD = /\.default|mmap/i;
 /** Sizes of files that a short run fills. With the first, it has more WAL files than a purge leaves. */

@@ -170,6 +170,11 @@ export class GoTable implements FunctionTable {
     return [...numbers].filter((number) => number >= 0).map((number) => this.fileOf(one, number));
   }
 
+  /** The full names of all functions, also of those that were inlined wherever they are called. */
+  allNames(): string[] {
+    return this.file.bytes.toString('utf8', this.parts.names, this.parts.units).split('\0');
+  }
+
   /** The full names of the functions that were inlined into this one. Empty before Go 1.20. */
   inlinedInto(outer: GoFunction): string[] {
     const tree = this.treeOf(outer);

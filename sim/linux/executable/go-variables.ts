@@ -17,18 +17,33 @@ const FIRST_FIELDS: ReadonlyMap<string, string> = new Map([
 
 const known = new WeakMap<GoTable, ReadonlyMap<string, number>>();
 
-/** The section holds the variables without pointers whose first values are in the file, so no initializer overwrites them. */
-function read({file}: GoTable): ReadonlyMap<string, number> {
+interface DataSymbol {
+  readonly fullName: string;
+  readonly address: number;
+  readonly size: number;
+}
+
+/** A stripped program has none. */
+export function symbolsIn({file}: GoTable, section: '.noptrdata' | '.bss'): DataSymbol[] {
   const {bytes} = file;
-  const [symbols, names, data] = ['.symtab', '.strtab', '.noptrdata'].map((name) => file.section(name));
-  const found = new Map<string, number>();
+  const [symbols, names, data] = ['.symtab', '.strtab', section].map((name) => file.section(name));
+  const found: DataSymbol[] = [];
   if (symbols === undefined || names === undefined || data === undefined) return found;
   for (let at = symbols.offset; at < symbols.offset + symbols.size; at += SYMBOL.bytes) {
     const address = file.base + get64(bytes, at + SYMBOL.address);
-    const isInData = address >= data.address && address < data.address + data.size;
-    if (!isInData) continue;
-    const name = shortName(file.textAt(names.offset + bytes.readUInt32LE(at + SYMBOL.name)));
-    if (get64(bytes, at + SYMBOL.size) === INTEGER_BYTES) found.set(name, address);
+    if (address < data.address || address >= data.address + data.size) continue;
+    const fullName = file.textAt(names.offset + bytes.readUInt32LE(at + SYMBOL.name));
+    found.push({fullName, address, size: get64(bytes, at + SYMBOL.size)});
+  }
+  return found;
+}
+
+/** The section holds the variables without pointers whose first values are in the file, so no initializer overwrites them. */
+function read(table: GoTable): ReadonlyMap<string, number> {
+  const found = new Map<string, number>();
+  for (const {fullName, address, size} of symbolsIn(table, '.noptrdata')) {
+    const name = shortName(fullName);
+    if (size === INTEGER_BYTES) found.set(name, address);
     else if (FIRST_FIELDS.has(name)) found.set(`${name}.${FIRST_FIELDS.get(name)}`, address);
   }
   return found;

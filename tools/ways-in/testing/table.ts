@@ -1,6 +1,7 @@
 // tools/ways-in/testing/table.ts: for each rule, how a change of responses breaks it, or why none can.
 // docs/contributors/ways-in.md describes the table.
 
+import {AGREEMENT_RULES} from '../../../history/findings/rules/agreement.ts';
 import {AUDIT_RULES} from '../../../history/findings/rules/audit.ts';
 import {CLIENT_RULES} from '../../../history/findings/rules/client.ts';
 import {CLIENT_PACKAGE_RULES} from '../../../history/findings/rules/client-packages.ts';
@@ -15,6 +16,7 @@ import {PROGRAM_TRAFFIC_RULES} from '../../../history/findings/rules/program-tra
 import {RAFT_RULES} from '../../../history/findings/rules/raft.ts';
 import {REBUILT_RULES} from '../../../history/findings/rules/rebuilt.ts';
 import {TLS_RULES} from '../../../history/findings/rules/tls.ts';
+import {TOOL_RULES} from '../../../history/findings/rules/tools.ts';
 import {UNSIMULATED_RULES} from '../../../history/findings/rules/unsimulated.ts';
 import {UPGRADE_RULES} from '../../../history/findings/rules/upgrade.ts';
 import type {RuleName} from '../../../history/findings/rules.ts';
@@ -115,6 +117,8 @@ export const TABLE: Readonly<Record<RuleName, Row>> = {
   ...because("it is about what etcd's client or a proxy sends", CLIENT_RULES),
   ...because('only the driver calls the packages of the client', CLIENT_PACKAGE_RULES),
   ...because('it is about what a real process does beside answering, or is judged on the wire', PROCESS_RULES),
+  ...because('the last test of a run compares its own requests, or it needs the stalls of a binary', AGREEMENT_RULES),
+  ...because('it is about what etcdctl or etcdutl does', TOOL_RULES),
   ...because('it is about a limit of the simulation', UNSIMULATED_RULES),
   ...because('it is about what a program sends', PROGRAM_TRAFFIC_RULES),
   ...because('the callers of a plan with TLS make their own connections, without a recorder', TLS_RULES),

@@ -2,13 +2,14 @@
 // arguments and flags come from the help of each program.
 
 import {CLIENT_PORT} from '../../../../cluster/control/members/member-program.ts';
+import {BACKUP, usualValueOf} from '../../../../cluster/engines/binary/tool-arguments.ts';
+import type {Subcommand} from '../../../../cluster/engines/binary/tool-help.ts';
 import {COPIED_DATA} from '../../../../cluster/probes/experiments/commands.ts';
 import type {MoveOf} from '../../../../cluster/probes/experiments/experiment-schema.ts';
 import {GENERATED_ROOT} from '../../../../cluster/protocol/generator/auth.ts';
 import type {Action} from '../../experiments/actions/action.ts';
 import {ONE} from '../../experiments/draft.ts';
 import type {Script} from '../script.ts';
-import type {Subcommand} from '../tool-help.ts';
 
 type Command = MoveOf<'command'>;
 
@@ -21,30 +22,9 @@ export const command = (name: string, fields: Pick<Command, 'program' | 'args'> 
 });
 
 const MEMBER = `--endpoints=m1:${CLIENT_PORT}`;
-const BACKUP = '/backup.db';
-
-/** By the placeholder in a line of usage, or the name of a flag. */
-const ARGUMENTS: readonly (readonly [RegExp, string])[] = [
-  [/range_end|endkey/, 'l'],
-  [/permission/, 'read'],
-  [/key|prefix/, 'a'],
-  [/role/, 'r0'],
-  [/user:password/, 'carol:pw'],
-  [/user/, 'alice'],
-  [/lease/i, '1'],
-  [/ttl/, '600'],
-  [/rev|limit/, '3'],
-  [/ID|member-id/, '7'],
-  [/urls/, 'http://127.0.0.41:1'],
-  [/destination/, `m1:${CLIENT_PORT}`],
-  [/file/, BACKUP],
-  [/consistency/, 's'],
-  [/order/, 'DESCEND'],
-  [/sort-by/, 'VERSION'],
-];
 
 const argumentFor = (name: string, earlierMinor: string): string =>
-  /version/i.test(name) ? earlierMinor : (ARGUMENTS.find(([pattern]) => pattern.test(name))?.[1] ?? 'other');
+  /version/i.test(name) ? earlierMinor : usualValueOf(name);
 
 /** Later commands would find nothing after these. */
 const REMOVES = /^(del|delete|remove|revoke.*|disable|compaction|enable|passwd)$/;

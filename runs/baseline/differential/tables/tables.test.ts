@@ -1,12 +1,12 @@
 // The tables are complete by construction, and each of their scripts can be stored in a plan.
 import {expect, test} from 'vitest';
+import {subcommandsOf} from '../../../../cluster/engines/binary/tool-help.ts';
 import {experimentProblems, experimentsSchema} from '../../../../cluster/probes/experiments/experiment-schema.ts';
 import {sharedCodec} from '../../../../cluster/protocol/generator/codec.ts';
 import {CALLERS, callsOf} from '../../experiments/actions/action.ts';
 import {experimentOf} from '../../experiments/draft.ts';
 import {allActionsOf, draftOf} from '../script.ts';
 import {CHANNELS, startOfServer} from '../server-start.ts';
-import {subcommandsOf} from '../tool-help.ts';
 import {scriptsOfMixedCluster, scriptsOfMixtures} from './of-change.ts';
 import {allForms, allPairs, bySubject, scriptsOfCallers, scriptsOfEach, scriptsOfTokens} from './requests.ts';
 import {scriptsOfRoutes} from './routes.ts';

@@ -1,12 +1,12 @@
 // runs/baseline/differential/tables/through.ts: the usual requests through etcd's Go client and its proxies.
 
 import {must} from '../../../../base/assert.ts';
+import type {Subcommand} from '../../../../cluster/engines/binary/tool-help.ts';
 import {clientAddress} from '../../../../cluster/protocol/etcdctl/commands.ts';
 import type {Through} from '../../../../history/through.ts';
 import {type Action, varied} from '../../experiments/actions/action.ts';
 import {ONE} from '../../experiments/draft.ts';
 import type {Script} from '../script.ts';
-import type {Subcommand} from '../tool-help.ts';
 import {asCaller, chained, needsUsers, usualForms} from './requests.ts';
 import {NO_QUORUM, scriptsOfState} from './states.ts';
 
