@@ -172,3 +172,17 @@ test('a log that begins after an unknown entry cannot be followed', () => {
   c.write(snapshot(9, 2), state(2, NO_MEMBER, 9));
   expect([found(), c.rules.isLost]).toEqual([[], true]);
 });
+
+test('a candidate may ask for votes before its own is durable, and may then forget the term', () => {
+  const {c, start, found} = cluster();
+  c.send('MsgVote', 3);
+  start(C);
+  expect(found()).toEqual([]);
+});
+
+test('a leader must have its own vote on its disk', () => {
+  const {c, lead, found} = cluster();
+  c.disk.durable = {term: 2, vote: NO_MEMBER, lastIndex: 3};
+  lead(c, C, 3);
+  expect(found()).toEqual(['vote-durable']);
+});

@@ -116,16 +116,18 @@ export class OutsideRules implements RaftReader {
   }
 
   sent(message: Message): void {
-    const {type, term, from, to, reject} = message;
+    const {type, term, to, reject} = message;
     if (type === 'MsgPreVote' || type === 'MsgVote') this.campaigns();
     else if (type === 'MsgAppResp' || type === 'MsgHeartbeatResp') this.hasFollowed = true;
     // A pre-vote carries a term that nobody has entered.
     if (this.isLost || term === 0 || type === 'MsgPreVote' || type === 'MsgPreVoteResp') return;
+    // Only these wait for the disk. With asynchronous writes, even a request for votes does not. etcd-io/raft: raft.send.
+    if (type !== 'MsgVoteResp' && type !== 'MsgAppResp' && !OF_LEADERS.has(type)) return;
     this.watch.termSent(term);
-    if (type === 'MsgVote') this.voteSent(term, from);
-    else if (type === 'MsgVoteResp' && !reject) this.voteSent(term, to);
-    else if (type === 'MsgAppResp' && !reject) this.ackSent(message);
-    else if (OF_LEADERS.has(type)) this.led(message);
+    if (OF_LEADERS.has(type)) this.led(message);
+    else if (reject) return;
+    else if (type === 'MsgVoteResp') this.voteSent(term, to);
+    else this.ackSent(message);
   }
 
   /** A member uses the voters of its commit index. */
@@ -151,9 +153,11 @@ export class OutsideRules implements RaftReader {
     this.promises.ackSent(index, log.firstIndex);
   }
 
-  private led({type, term, commit}: Message): void {
+  private led({type, term, from, commit}: Message): void {
     const isNew = term > this.ledTerm;
     if (isNew) this.ledTerm = term;
+    // It has counted its own vote.
+    if (isNew) this.voteSent(term, from);
     if (isNew) this.parts.reached('elected');
     if (type === 'MsgSnap') this.parts.reached('snapshot-sent');
     if (!this.isLeader || term !== this.ledTerm) return;
