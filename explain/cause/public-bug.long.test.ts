@@ -7,10 +7,12 @@ import {join} from 'node:path';
 import {describe, expect, onTestFinished, test} from 'vitest';
 import {isFullSweep} from '../../base/testing/sample.ts';
 import {findBuildWithDriver} from '../../cluster/engines/binary/driver/testing/with-driver.ts';
+import {onBuilds} from '../../history/engine.ts';
 import {buildOverride} from '../../history/overrides.ts';
 import {releasesIn} from '../../library/file/release-range.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
-import {publicBugOf, showsPublicBug, symptomsOfPlan} from './public-bug.ts';
+import {runPlan} from '../../scenarios/plan/run-plan.ts';
+import {publicBugOf, publicPlanOf, showsPublicBug, symptomsOfPlan} from './public-bug.ts';
 
 const builds = {'3.6.18': await findBuildWithDriver('3.6.18'), '3.7.5': await findBuildWithDriver('3.7.5')};
 const WITH_PLAN = [...KNOWN_BUGS].filter(([, bug]) => bug.onBinaries !== undefined);
@@ -45,6 +47,24 @@ describe.skipIf(Object.values(builds).includes(undefined))('on a supported relea
     expect(publicBugOf(hang, {releases: ['3.7.5']})).toBeUndefined();
     const error = "failed to find database snapshot file (snap: snapshot file doesn't exist)";
     expect(publicBugOf({check: 'panic', rule: 'member-exited', message: '', error}, run)).toBe('18055');
+  });
+
+  test('a common symptom gets the number only if the run needs the triggers of the bug', () => {
+    const engine = onBuilds({'3.7.5': builds['3.7.5']});
+    const {record} = runPlan(publicPlanOf('23213'), {engine, seed: 1});
+    const [finding] = record.findings;
+    const run = {releases: ['3.7.5'], overrides: [buildOverride('3.7.5', builds['3.7.5'])]};
+    expect(publicBugOf(finding, run, {...record, ...run})).toBe('23213');
+    expect(publicBugOf(finding, run)).toBeUndefined();
+    expect(publicBugOf(finding, run, {...record, ...run, plan: publicPlanOf('23190')})).toBeUndefined();
+  });
+
+  test('a symptom that no trigger tells apart gets no number', () => {
+    const engine = onBuilds({'3.7.5': builds['3.7.5']});
+    const {record} = runPlan(publicPlanOf('22925'), {engine, seed: 1});
+    const run = {releases: ['3.7.5'], overrides: [buildOverride('3.7.5', builds['3.7.5'])]};
+    expect(record.findings).toMatchObject([{rule: 'no-leader'}]);
+    expect(publicBugOf(record.findings[0], run, {...record, ...run})).toBeUndefined();
   });
 
   test.runIf(isFullSweep)('a campaign shows the number, and accepts the cause by it', () => {

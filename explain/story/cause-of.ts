@@ -2,11 +2,12 @@
 
 import {findPlant} from '../../cluster/plants.ts';
 import type {Identity} from '../../history/findings/same-failure.ts';
+import type {RunRecord} from '../../history/run-record.ts';
 import type {Cause} from '../../reports/story/story.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import type {Diagnosis} from '../cause/failure.ts';
 import {changeNamed} from '../cause/ledger-changes.ts';
-import {type FailedOn, publicBugOf} from '../cause/public-bug.ts';
+import {publicBugOf} from '../cause/public-bug.ts';
 
 export function causeOf(diagnosis: Diagnosis): Cause {
   const {plant = '', cure, certainty, isUndecided, doubt, alsoIn, hiddenBy, isOpaque} = diagnosis;
@@ -40,7 +41,7 @@ export function bugCause(ids: readonly string[], verdict: Pick<BugCause, 'certai
 }
 
 /** For the failure of a binary. Undefined: the plan of no known bug fails like it. */
-export function publicCauseOf(finding: Identity, run: FailedOn): BugCause | undefined {
-  const id = publicBugOf(finding, run);
+export function publicCauseOf(finding: Identity, record: RunRecord): BugCause | undefined {
+  const id = publicBugOf(finding, record, record);
   return id === undefined ? undefined : {...bugCause([id], {certainty: 'proven'}), isShownByPlan: true};
 }

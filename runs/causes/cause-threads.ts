@@ -142,7 +142,7 @@ export class CauseThreads {
     } catch (error) {
       if (error instanceof NoAnswer && error.why !== 'crashed') return undefined;
       const why = `etcdsim failed: ${error instanceof Error ? error.message : String(error)}`;
-      const about = 'run' in task ? (task.run.record ?? task.run.scenario) : task.name;
+      const about = task.kind === 'recognise' || !('run' in task) ? task.name : (task.run.record ?? task.run.scenario);
       this.options.warn(`warning: could not ${task.kind} ${about}: ${why}`);
       return {kind: 'none', why};
     } finally {

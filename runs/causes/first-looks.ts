@@ -2,7 +2,7 @@
 
 import {existsSync} from 'node:fs';
 import {join} from 'node:path';
-import {publicBugsWith} from '../../explain/cause/public-bug.ts';
+import {needsRecord, publicBugsWith} from '../../explain/cause/public-bug.ts';
 import {buildsIn} from '../../history/overrides.ts';
 import type {CampaignSpec} from '../spec.ts';
 import {blamedFinding, blameOf} from './culprits.ts';
@@ -40,7 +40,8 @@ export class FirstLooks {
       this.asked.set(group, run.releases.length);
       const finding = blamedFinding(run);
       if (publicBugsWith(finding).length === 0) continue;
-      return [{kind: 'recognise', name: group.name, finding, releases: run.releases, overrides}, run];
+      const source = needsRecord(finding) ? this.sourceOf(run) : undefined;
+      return [{kind: 'recognise', name: group.name, finding, releases: run.releases, overrides, run: source}, run];
     }
     return undefined;
   }

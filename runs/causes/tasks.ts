@@ -94,6 +94,8 @@ interface PublicBugTask extends FailedOn {
   readonly kind: 'recognise';
   readonly name: string;
   readonly finding: Identity;
+  /** Only if the symptom alone does not decide. */
+  readonly run?: RunSource | undefined;
 }
 
 export type CauseTask =
@@ -134,7 +136,8 @@ export async function doCauseTask(task: CauseTask): Promise<CauseAnswer> {
     if (task.kind === 'replay')
       return {kind: 'replay', ...(await (task.encrypted ? replayWithheld(task, task.encrypted) : replayEarlier(task)))};
     if (task.kind === 'fix') return {kind: 'trial', trials: await trialsOfChange(task)};
-    if (task.kind === 'recognise') return {kind: 'recognise', bug: publicBugOf(task.finding, task)};
+    if (task.kind === 'recognise')
+      return {kind: 'recognise', bug: publicBugOf(task.finding, task, task.run && (await recordOf(task.run)))};
     const record = await recordOf(task.run);
     const secret = task.run.isPublic === true ? vulnerabilityIn(record) : undefined;
     if (secret !== undefined && task.kind !== 'trial') return {kind: 'none', why: WITHHELD_WHY};

@@ -8,6 +8,7 @@ import {ETCD_2_BUGS} from './etcd-2.ts';
 import type {KnownBug, KnownBugs} from './known-bug.ts';
 import {LEASE_BUGS} from './lease.ts';
 import {MEMBERSHIP_BUGS} from './membership.ts';
+import {BUGS_ON_BINARIES} from './on-binaries.ts';
 import {PROCESS_BUGS} from './processes.ts';
 import {RAFT_BUGS} from './raft.ts';
 import {RECOVERY_BUGS} from './recovery.ts';
@@ -17,6 +18,7 @@ import {WATCH_BUGS} from './watch.ts';
 
 const ALL: KnownBugs = {
   ...AUTH_BUGS,
+  ...BUGS_ON_BINARIES,
   ...ETCD_2_BUGS,
   ...LEASE_BUGS,
   ...MEMBERSHIP_BUGS,

@@ -30,6 +30,11 @@ interface Facts {
     readonly rule: RuleName;
     readonly says?: string;
     readonly seedCount?: number;
+    /**
+     * Present if other bugs have the same symptom. A failure is then this bug only if its run passes without each of these
+     * requests or fields. Empty: nothing tells them apart, so the plan names no failure, and only judges a fix.
+     */
+    readonly triggers?: readonly {readonly rpc: string; readonly field?: readonly string[]}[];
   };
 }
 
