@@ -10,7 +10,23 @@ const withTests = (...verdicts) => ({
 const fix = (name, severity, remainsAs) => ({outcome: 'passed', fixed: [{name, title: name, severity, remainsAs}]});
 const HARM = {title: 'A write was lost', status: 'new', severity: 'data', comparison: {verdict: 'new'}};
 
+const costs = (...builds) => ({
+  outcome: 'passed',
+  cost: {
+    differences: builds.map((build) => {
+      const amounts = {measure: 'allocatedObjects', baseline: 100, build, isWarning: build > 100};
+      return {action: 'a range', name: 'allocations', memberCount: 1, ...amounts};
+    }),
+  },
+});
+
+test('a saving is named with both amounts', () => {
+  expect(judged(costs(40), []).lines).toEqual(['Cheaper: objects allocated for a range: now 40; before, 100']);
+});
+
 test.each([
+  [costs(40), 'cheaper'],
+  [costs(40, 300), 'no-evidence'],
   [{...withTests('fails-without'), outcome: 'failed', causes: [HARM]}, 'harmful'],
   [withTests('passes-without', 'fails-if-late'), 'fixes'],
   [fix('#1', 'data', 'stale-read'), 'incomplete'],

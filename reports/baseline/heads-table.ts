@@ -5,7 +5,8 @@ import type {CampaignReport} from '../campaign/campaign-report.ts';
 import {isFailing} from '../campaign/failing.ts';
 import {counted} from '../format.ts';
 import {clipped} from '../wrap.ts';
-import {isOpenWarning} from './cost-words.ts';
+import type {ReportedCost} from './cost-summary.ts';
+import {costCells, isOpenWarning, mainCosts} from './cost-words.ts';
 import {capitalized} from './differential-words.ts';
 import {fixLines} from './fixes.ts';
 import {failsWithChange, ownTestLines, showsBug} from './own-tests.ts';
@@ -16,6 +17,7 @@ export const ROW_WORDS = {
   incomplete: 'INCOMPLETE',
   fixes: 'FIXES',
   'not-fixed': 'NOT FIXED',
+  cheaper: 'CHEAPER',
   'not-shown': 'NOT SHOWN',
   'no-evidence': 'NO EVIDENCE',
   'not-tested': 'NOT TESTED',
@@ -51,12 +53,21 @@ export type Review = Pick<CampaignReport, 'outcome' | 'reason' | 'ownTests'> &
 const worstOf = (all: readonly {readonly severity: Severity}[]): Severity | undefined =>
   SEVERITIES.find((one) => all.some(({severity}) => severity === one));
 
-function verdictOf({outcome, nothingToTest, fixed = [], ownTests = []}: Review): Judged['verdict'] {
+const savingsIn = (cost: Review['cost']): ReportedCost[] =>
+  cost === undefined ? [] : mainCosts(cost).filter(({baseline, build}) => build < baseline);
+
+function savingText(saving: ReportedCost): string {
+  const [action, measure, before, now] = costCells(saving);
+  return `Cheaper: ${measure} for ${action}: now ${now}; before, ${before}`;
+}
+
+function verdictOf({outcome, nothingToTest, fixed = [], ownTests = [], cost}: Review): Judged['verdict'] {
   const has = (wanted: string): boolean => ownTests.some(({verdict}) => verdict === wanted);
   if (outcome === 'failed') return 'harmful';
   if (fixed.some(({remainsAs}) => remainsAs !== undefined)) return 'incomplete';
   if (fixed.length > 0 || ownTests.some(showsBug)) return 'fixes';
   if (has('fails-on-both')) return 'not-fixed';
+  if (savingsIn(cost).length > 0 && cost?.differences.some(isOpenWarning) === false) return 'cheaper';
   // A test that needs the change may be the one that shows the bug, and the others its controls.
   if (has('passes-without') && !has('needs-change') && !has('failed-once-without')) return 'not-shown';
   return outcome === 'passed' && nothingToTest === undefined ? 'no-evidence' : 'not-tested';
@@ -76,6 +87,7 @@ export function judged(review: Review, claims: readonly string[]): Judged {
     ...(ownTests?.some(failsWithChange) === true ? ownTestLines(ownTests).slice(0, 1) : []),
     ...fixLines(fixed),
     ...ownTestLines(ownTests).slice(0, 1),
+    ...savingsIn(cost).slice(0, 1).map(savingText),
     ...changes.slice(0, 1).map(({text}) => `${counted(changes.length, 'change')} of behaviour: ${text}`),
     ...(warningCount === 0 ? [] : [`${counted(warningCount, 'warning')} about costs`]),
     ...ownTestLines(ownTests),
