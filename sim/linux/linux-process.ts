@@ -91,6 +91,9 @@ export interface LinuxProcess {
   dump(): string | undefined;
 }
 
+/** Every Linux machine has it, so a program may count on it. */
+const TEMPORARY_FOLDER = {path: '/tmp', permissions: 0o777};
+
 /**
  * Starts the program on the machine. It ends as 'stop' after exit code 0 or SIGTERM, and otherwise as 'panic' with
  * ProgramExited, ThreadSpins or CannotSupervise. `delay`: what happens before its first instruction.
@@ -101,6 +104,7 @@ export function startLinuxProcess(
   spec: LinuxSpec,
   delay?: (env: Env) => Fiber<unknown>,
 ): LinuxProcess {
+  machine.disk.setPermissions(TEMPORARY_FOLDER.path, TEMPORARY_FOLDER.permissions);
   let running: SupervisedProcess | undefined;
   const process = machine.start(label, function* (env): Fiber<void> {
     if (delay !== undefined) yield* delay(env);

@@ -23,7 +23,6 @@ import {cannotRunProgram, locateProgram, withoutEtcd} from './program-file.ts';
 import type {RaceLog} from './race-log.ts';
 
 const USUAL_VARIABLES = {HOME: '/tmp', PATH: PROGRAMS_FOLDER};
-const TEMPORARY_FOLDER = {path: '/tmp', permissions: 0o777};
 
 export interface UserProcessSpec extends Pick<LinuxSpec, 'beforeRun'> {
   readonly program: GoProgram;
@@ -202,7 +201,6 @@ export class UserProcess {
 /** Writes the program's files to its disk, and returns those for the folders of the system, which are on no disk. */
 function installFiles({disk}: Machine, {files}: GoProgram): Map<string, Uint8Array> {
   const ofSystem = new Map<string, Uint8Array>();
-  disk.setPermissions(TEMPORARY_FOLDER.path, TEMPORARY_FOLDER.permissions);
   for (const [given, base64] of Object.entries(files)) {
     const path = posix.resolve('/', given);
     const bytes = new Uint8Array(Buffer.from(base64, 'base64'));

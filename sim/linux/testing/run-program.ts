@@ -112,7 +112,6 @@ export function runProgram(run: ProgramRun, prepare?: (world: World, machine: Ma
   }
   const world = new World({seed, ...(schedule && {schedule})});
   const machine = world.addMachine('host');
-  machine.disk.setPermissions('/tmp', 0o777);
   const result: ProgramResult = {output: '', digest: '', stopCount: 0, unsupported: []};
   world.onProcessEnd((ended, _process, end) => {
     if (ended === machine) result.how = end.how;
