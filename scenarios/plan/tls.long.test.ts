@@ -47,6 +47,28 @@ describe.runIf(build)('a plan with TLS', () => {
     expect(warnings).toMatchObject([{rule: 'request-without-limit'}]);
   });
 
+  test('takes files of certificates as other tools export them', () => {
+    expect(run({tls: {...KUBEADM, exportedFiles: true}}).findings).toEqual([]);
+  });
+
+  test.each([
+    ['pem', 'admitted-caller-not-served', '#22878'],
+    ['expired', 'invalid-crl-used', '#23044'],
+    ['forged', 'invalid-crl-used', '#23044'],
+  ])('with a last CRL of the form %s, finds %s (%s)', (lastCrl, rule) => {
+    const {findings, warnings = []} = run({tls: {...KUBEADM, clientCrl: true, lastCrl}, checksProcesses: true});
+    expect([...findings, ...warnings].map((one) => one.rule)).toEqual([rule]);
+  });
+
+  test('finds a listener that spins after one failed accept (#23056)', () => {
+    const faults = [
+      {kind: 'no-descriptors', atUs: 1_400_000, durationUs: 300_000, target: m1},
+      {kind: 'reset-connections', atUs: 1_410_000, durationUs: 0, target: {who: 'all'}},
+    ];
+    const {findings} = run({cluster: {release: '3.7.5', memberCount: 3}, tls: KUBEADM, faults});
+    expect(findings).toMatchObject([{rule: 'goroutine-spins', detail: expect.stringContaining('tlsListener')}]);
+  });
+
   const halfHandshake = (listener) => ({op: 'connect', listener, tls: 'none', sends: ['\x16\x03\x01'], then: 'read'});
   const STRANGERS = {
     tls: KUBEADM,

@@ -38,7 +38,8 @@ export function guardSelects({spec, tracee}: Pick<Supervision, 'spec' | 'tracee'
       const {nowUs} = thread.process.clock;
       if (nowUs - lastUs > SPIN_US && stallCount < SPIN_STALLS) stallCount = 0;
       lastUs = nowUs;
-      if (++stallCount === SPIN_STALLS) spec.spins?.(thread.stack('at entry'));
+      // The first frame is the guard itself.
+      if (++stallCount === SPIN_STALLS) spec.spins?.(thread.stack('at entry').slice(1));
       return stall(thread);
     },
   };
