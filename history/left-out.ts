@@ -135,6 +135,7 @@ const EXCUSES = {
     'a lease ended early after its leader was paused',
     'a leader that was replaced during a pause continues, and revokes leases that have expired by its own count',
     '#15247',
+    '#22730',
   ),
   'clock-step': excuse(
     'a lease expired late after a step of the clock',

@@ -93,7 +93,14 @@ const TABLE: Readonly<Record<Severity, Row>> = {
       'data-race',
       'model',
     ],
-    rules: ['tool-crashed', 'tool-hangs', 'tool-ignores-timeout', 'secret-in-output', 'event-before-revision'],
+    rules: [
+      'tool-crashed',
+      'tool-hangs',
+      'tool-ignores-timeout',
+      'secret-in-output',
+      'event-before-revision',
+      'compacted-watch-remains',
+    ],
   },
 };
 

@@ -45,7 +45,7 @@ type Streams = Partial<Record<Method, StreamHandler>>;
 export function makeServices(env: Env, config: ServerConfig, server: EtcdServer, pages: HttpPages): ClientServices {
   const {behaviours} = server;
   const lease = new LeaseApi<Caller>(server.leases);
-  const concurrency = concurrencyHost(env, server, lease);
+  const concurrency = concurrencyHost(env, server, lease, config.release);
   return new Services({
     env,
     electionTimeoutUs: config.electionTicks * config.tickMs * 1000,
@@ -155,13 +155,18 @@ function authMethods(env: Env, {parts, proposer, reads}: EtcdServer): Unary {
   };
 }
 
-function concurrencyHost(env: Env, {kv, parts, proposer}: EtcdServer, lease: LeaseApi<Caller>): ConcurrencyHost {
+function concurrencyHost(
+  env: Env,
+  {kv, parts, proposer}: EtcdServer,
+  lease: LeaseApi<Caller>,
+  release: string,
+): ConcurrencyHost {
   return {
     env,
     kv,
     grant: (ttl, token) => lease.grant({ttl, id: NO_LEASE}, {token}),
     newWatchStream: () => parts.watchable.newStream(),
-    watchCarrier: new WatchCarrier(),
+    watchCarrier: new WatchCarrier(switchesOf(LEASE_CHANGES, release).sharesTokenOfWaiters),
     watchRefusal: function* (key, rangeEnd, token) {
       if (!parts.auth.enabled && token === undefined) return undefined;
       return watchRefusal(parts.auth, yield* callerOf(parts.auth, parts, token), key, rangeEnd);

@@ -15,7 +15,7 @@ import {NO_TOKENS} from './tokens.ts';
 export interface TokenConfig {
   /** --auth-token; the default is `simple`. */
   readonly authToken: string;
-  /** --auth-token-ttl in microseconds, of simple tokens; 0: 300 s. */
+  /** --auth-token-ttl in microseconds, of simple tokens; 0: 300 s. JWTs ignore it (#23046). */
   readonly authTokenTtlUs: number;
   /** The files that the option may name. */
   readonly files: ReadonlyMap<string, Uint8Array>;

@@ -39,11 +39,17 @@ export interface ConcurrencyHost {
 export class WatchCarrier {
   private watchCount = 0;
   private openedWith: string | undefined;
+  private readonly isShared: boolean;
+
+  /** `isShared`: false with the fix of #23278, which gives each user a call. */
+  constructor(isShared: boolean) {
+    this.isShared = isShared;
+  }
 
   /** A watch begins; the token that it is made with. */
   begin(token: string | undefined): string | undefined {
     if (this.watchCount++ === 0) this.openedWith = token;
-    return this.openedWith;
+    return this.isShared ? this.openedWith : token;
   }
 
   end(): void {

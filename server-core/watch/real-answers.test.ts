@@ -288,6 +288,21 @@ describe('answers that differ or do not', () => {
     expect(client.lines()).toEqual(['0 created rev 24', '0 canceled compact 3 rev 0']);
   });
 
+  test.each([
+    ['3.7.5', []],
+    ['3.7.5+23214', ['-1 progress rev 24']],
+  ])('%s: a progress request after a compacted watch', (release, lines) => {
+    const lab = labAt24(release);
+    const client = lab.client();
+    client.create('h');
+    client.create('h', {startRevision: 1});
+    lab.wait(200);
+    client.lines();
+    client.progress();
+    lab.wait(200);
+    expect(client.lines()).toEqual(lines);
+  });
+
   test.each(ALL)('%s: cancelling a watch, one that is not there, and a compacted one', (release) => {
     const lab = labAt24(release);
     const client = lab.client();

@@ -54,7 +54,6 @@ export class WatchStream implements WatcherStream {
   /** Ready with the next response, or with undefined once the stream is closed. */
   readonly receive: Waitable<StoreResponse | undefined>;
   private readonly watchable: Watchable;
-  // A compacted watch stays until it is cancelled: it keeps its id, and is treated as not synced.
   private readonly watchers = new Map<number, Watcher>();
   private nextId = 0;
 
@@ -85,9 +84,16 @@ export class WatchStream implements WatcherStream {
       return {kind: 'failed', reason: WATCH_RANGE_EMPTY};
     let id = this.watchable.behaviours.takesWatchId ? watchId : 0;
     if (id === 0) id = this.drawId();
-    else if (this.watchers.has(id)) return {kind: 'failed', reason: WATCH_ID_TAKEN};
+    else if (this.counted.has(id)) return {kind: 'failed', reason: WATCH_ID_TAKEN};
+    else this.cancel(id);
     this.watchers.set(id, this.watchable.watch(id, {key, rangeEnd}, startRevision, filter, this));
     return {kind: 'begun', id};
+  }
+
+  /** With #23214, a compacted watch counts until it is cancelled: it keeps its id, and is not synced. */
+  private get counted(): ReadonlyMap<number, Watcher> {
+    if (this.watchable.behaviours.keepsCompactedWatch) return this.watchers;
+    return new Map([...this.watchers].filter(([, {isCompacted}]) => !isCompacted));
   }
 
   private drawId(): number {
@@ -112,7 +118,7 @@ export class WatchStream implements WatcherStream {
 
   /** Requests one progress notification for all watches; false: some are not synced, and none will come. */
   requestProgressAll(): boolean {
-    return this.watchable.progressAll(this.watchers, NO_WATCH);
+    return this.watchable.progressAll(this.counted, NO_WATCH);
   }
 
   /** Undefined: there is no watch of that id. */

@@ -28,6 +28,7 @@ export const LAST_TESTS = [
   'flag-edges',
   'ranges',
   'encodings',
+  'compacted-watch',
   'revocation',
   'two-locks',
   'silent-leader',

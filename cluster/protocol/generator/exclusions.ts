@@ -1,5 +1,6 @@
 // cluster/protocol/generator/exclusions.ts: operations that a plan never contains, mostly because a real server crashes, hangs or
-// loses its quorum: later results would mean nothing. Each has its reason.
+// loses its quorum: later results would mean nothing. Each has its reason. A behaviour that etcd neither documents nor intends
+// needs the number of its bug, or the release that has fixed it, because an exclusion must not hide a bug.
 
 export interface LeftOut {
   readonly what: string;
@@ -9,7 +10,7 @@ export interface LeftOut {
 export const EXCLUSIONS: readonly LeftOut[] = [
   {
     what: 'a range with an unknown sort_target',
-    reason: 'the server panics: applyV3 executeRange has no sorter for it',
+    reason: 'the server panics: applyV3 executeRange has no sorter for it; later releases reject the request',
   },
   {
     what: 'Defragment while files cannot be opened (18810), a heartbeat to the wrong member (17081)',
@@ -42,12 +43,12 @@ export const EXCLUSIONS: readonly LeftOut[] = [
   {
     what: 'an empty bytes field that is encoded explicitly',
     reason:
-      'no proto3 encoder does that; Go distinguishes it from an absent field, and treats such a range_end as "and all larger keys"',
+      'releases with #23013 treat such a range_end as "and all larger keys"; on binaries, the last test `encodings` reports that',
   },
   {
     what: 'waiting for a lock or an election, and observing one, while authentication is on',
     reason:
-      'they wait on a watch stream inside the server, which all of them share, with the permissions of the first; whether a stream from ' +
+      'they wait on a watch stream inside the server, which all of them share, with the permissions of the first (#23278); whether a stream from ' +
       'before authentication is still open is a race (two real servers differ)',
   },
   {

@@ -28,6 +28,11 @@ export const AGREEMENT_RULES = {
     ({member, call}: Names<'member' | 'call'>) =>
       `a watch at ${member} received a write that was made a second after ${call} had taken its user's permission away`,
   ),
+  'compacted-watch-remains': titled(
+    'A compacted watch blocks the progress of its stream',
+    ({member}: Names<'member'>) =>
+      `${member} answered a progress request, but no further one after another watch of that stream had ended as compacted`,
+  ),
   'permitted-wait-rejected': titled(
     'A user who may wait for a lock is refused',
     ({member, error}: Names<'member' | 'error'>) =>

@@ -56,6 +56,7 @@ describe.runIf(FOLDERS['3.5.16'] && FOLDERS['3.7.5'])('the last test of a run', 
     ['#23016', '3.7.5', 'save', 'tool-success-not-durable: etcdctl snapshot save'],
     ['#23162', '3.7.5', 'revocation', 'watch-outlives-permission'],
     ['#23213', '3.7.5', 'ranges', 'answers-disagree: RangeStream gives what Range gives'],
+    ['#23214', '3.7.5', 'compacted-watch', 'compacted-watch-remains'],
     ['#23278', '3.7.5', 'two-locks', 'permitted-wait-rejected'],
   ])('finds %s in %s with "%s"', (_, release, name, expected) => {
     expect(firstPickWith(release, name, expected)).toBeDefined();

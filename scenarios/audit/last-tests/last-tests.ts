@@ -16,6 +16,7 @@ import {compareGet, comparePermission, compareTxn} from '../tools/meanings.ts';
 import {mirrorPrefix} from '../tools/mirror.ts';
 import {lookForSecrets} from '../tools/secrets.ts';
 import {compareEncodings, compareRanges} from './agreement.ts';
+import {requestProgressAfterCompaction} from './compacted-watch.ts';
 import {sendNewApi} from './new-api.ts';
 import {revokeWhileWatching, waitForTwoLocks} from './permissions.ts';
 import {silenceLeader} from './silent-peer.ts';
@@ -46,6 +47,7 @@ const TESTS: Readonly<Record<LastTestName, LastTest>> = {
   'flag-edges': withTools(startWithEdgeValues),
   ranges: compareRanges,
   encodings: compareEncodings,
+  'compacted-watch': requestProgressAfterCompaction,
   revocation: revokeWhileWatching,
   'two-locks': waitForTwoLocks,
   'silent-leader': silenceLeader,

@@ -246,6 +246,13 @@ export const LEASE_CHANGES = {
     bugIn: '3.4.0-3.4.5',
     notSimulated: 'uses more memory; no response changes',
   },
+  sharesTokenOfWaiters: {
+    what: 'All calls that wait in the Lock and Election services of a member watch with the permissions of the first.',
+    see: 'two users with different permissions wait for two locks',
+    where: 'etcdserver/api/v3client/v3client.go: watchWrapper',
+    ids: '#23278',
+    bugIn: '3.2-',
+  },
   prefersRevocations: {
     what: 'The feature PriorityRequest lets revocations pass while too many requests wait.',
     see: '--feature-gates=PriorityRequest=true under overload',

@@ -193,6 +193,13 @@ export const WATCH_CHANGES = {
     ids: '#22294 #22295',
     bugIn: '3.0-',
   },
+  keepsCompactedWatch: {
+    what: 'A watch that has ended as compacted keeps its id, and its stream answers no progress request, until the client cancels it.',
+    see: 'create a watch from a compacted revision, and request progress on its stream',
+    where: 'mvcc/watchable_store.go: progressIfSync; mvcc/watcher.go: Watch',
+    ids: '#23214',
+    bugIn: '3.0-',
+  },
   keepsOldEventsInMemory: {
     what: 'Lagging watches kept events in memory; this was reverted.',
     see: 'memory with many lagging watches',
