@@ -3,7 +3,7 @@
 
 import {checkNamed} from './findings/checks.ts';
 import type {Finding} from './findings/finding.ts';
-import {isDifference, isIndependent, isIndependentViolation, isWarning} from './findings/independent.ts';
+import {isDifference, isIndependent, isIndependentViolation, isSeenThrough, isWarning} from './findings/independent.ts';
 import {type Identity, signatureOf, symptomOf} from './findings/same-failure.ts';
 import {
   type PlanOverride,
@@ -77,10 +77,14 @@ export function withFindings(record: RunRecord, more: readonly Finding[]): RunRe
   return {...rest, findings, ...(warnings.length > 0 && {warnings}), verdict: verdictOf(findings)};
 }
 
+/** What another system has taken from a member breaks many rules for each client behind it. */
+const isOwnFailure = (finding: Identity): boolean =>
+  isIndependent(finding) && !(finding.system !== undefined && isSeenThrough(finding));
+
 /** Each independent violation is a failure of its own. All others together are one, which comes first. */
 export function failuresAmong<One extends Identity>(violations: readonly One[]): (readonly One[])[] {
-  const others = violations.filter((one) => !isIndependent(one));
-  const independent = Map.groupBy(violations.filter(isIndependent), signatureOf);
+  const others = violations.filter((one) => !isOwnFailure(one));
+  const independent = Map.groupBy(violations.filter(isOwnFailure), signatureOf);
   return [...(others.length === 0 ? [] : [others]), ...independent.values()];
 }
 
