@@ -78,7 +78,7 @@ export function withFindings(record: RunRecord, more: readonly Finding[]): RunRe
 }
 
 /** What another system has taken from a member breaks many rules for each client behind it. */
-const isOwnFailure = (finding: Identity): boolean =>
+export const isOwnFailure = (finding: Identity): boolean =>
   isIndependent(finding) && !(finding.system !== undefined && isSeenThrough(finding));
 
 /** Each independent violation is a failure of its own. All others together are one, which comes first. */

@@ -3,8 +3,8 @@
 
 import {must} from '../../base/assert.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
-import {failuresAmong, selectionOf} from '../../history/counted-findings.ts';
-import {isDifference, isIndependent} from '../../history/findings/independent.ts';
+import {failuresAmong, isOwnFailure, selectionOf} from '../../history/counted-findings.ts';
+import {isDifference} from '../../history/findings/independent.ts';
 import {type Identity, isSameFailure, signatureOf} from '../../history/findings/same-failure.ts';
 import {worstOf} from '../../history/findings/severities.ts';
 import {severityOf} from '../../history/findings/severity.ts';
@@ -85,9 +85,9 @@ export function keptRunsOf(line: ResultLine, context: Context): KeptRun[] {
   // Such a violation is one of the differences, and the others mostly follow from it.
   const isDecided = all.some((one) => one.check === 'api-reference' && verdictIn(line, one) !== 'old');
   const differing = ofDifferences({...line, differences: isDecided ? [] : (uncounted ?? [])}, context);
-  const others = all.filter((one) => !isIndependent(one));
+  const others = all.filter((one) => !isOwnFailure(one));
   const ofOthers = others.length === 0 ? differing : ofViolations(line, others, differing, context);
-  const independent = failuresAmong(all.filter(isIndependent))
+  const independent = failuresAmong(all.filter(isOwnFailure))
     .map((same) => keptRunOf(line, same, context))
     .map((one) => (isDifference(one.finding) ? {...one, failsOnDifference: true} : one));
   if (independent.length === 0) return ofOthers;
