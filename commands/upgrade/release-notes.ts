@@ -102,16 +102,18 @@ function regressions(from: string, to: string, {hasAuth, v2KeyCount}: Known): Re
     return fixedIn === undefined ? {} : {fixedIn};
   };
   const bugs = ENTRIES.filter(({bugIn, notice}) => bugIn !== undefined && notice === undefined);
-  const known = [...KNOWN_BUGS].flatMap(([id, {releases, title, isByDesign, mayBeOlder}]): Regression[] => {
-    if (isByDesign === true || mayBeOlder === true) return [];
-    if ((hasAuth === false && id in AUTH_BUGS) || (lacksV2 && V2_IDS.has(id))) return [];
-    // A bug of upgrades lists the releases that they start from; the ledger has those with the defect.
-    const has = (release: string): boolean =>
-      id in UPGRADE_BUGS
-        ? bugs.some((bug) => idsOf(bug).includes(id) && isOn(bug, release))
-        : isInRange(release, releases, id);
-    return isNew(has) ? [{id, isKnownBug: true, title, ...fixOf(has)}] : [];
-  });
+  const known = [...KNOWN_BUGS].flatMap(
+    ([id, {releases, title, isByDesign, mayBeOlder, isOfNewFeature}]): Regression[] => {
+      if (isByDesign === true || mayBeOlder === true || isOfNewFeature === true) return [];
+      if ((hasAuth === false && id in AUTH_BUGS) || (lacksV2 && V2_IDS.has(id))) return [];
+      // A bug of upgrades lists the releases that they start from; the ledger has those with the defect.
+      const has = (release: string): boolean =>
+        id in UPGRADE_BUGS
+          ? bugs.some((bug) => idsOf(bug).includes(id) && isOn(bug, release))
+          : isInRange(release, releases, id);
+      return isNew(has) ? [{id, isKnownBug: true, title, ...fixOf(has)}] : [];
+    },
+  );
   const others = bugs.flatMap((bug): Regression[] => {
     const has = (release: string): boolean => isOn(bug, release);
     const ids = idsOf(bug);

@@ -12,6 +12,7 @@ test.each([
   ['watch-future-revision-20221-events', '3.6.1', '20221-events'],
   ['watch-future-revision-9775', '3.3.5', '9775'],
   ['compacted-again-22294', '3.7.5', '22294'],
+  ['waiters-share-permissions-23278', '3.7.5', '23278'],
   ['auth-status-ends-3.4', '3.4.30', 'auth-status-in-3.4'],
   ['delete-range-then-put-22376', '3.7.1', '22376'],
   ['nested-txn-permissions-CVE-2026-33343', '3.6.8', 'CVE-2026-33343'],

@@ -250,6 +250,20 @@ export const AUTH_BUGS = {
     sources: '#23013 #23024 #22867 #23026; etcdserver/txn: mkGteRange',
     notShown: 'The model does not tell an empty field from an absent one.',
   },
+  '23278': {
+    title: 'All who wait for a lock share the permissions of the first',
+    releases: '3.2-',
+    mayBeOlder: true,
+    affects:
+      'Clusters with authentication in which users with different permissions wait in the Lock or Election service of one member.',
+    workaround: 'Lock with the package concurrency of the client, which does not use these services.',
+    story:
+      'The services watch through one client inside the server, whose stream keeps the credentials of its first caller.',
+    sources: '#23278; etcdserver/api/v3client/v3client.go',
+    case: 'waiters-share-permissions-23278',
+    onBinaries: {plan: 'waiters-share-permissions-23278', rule: 'permitted-wait-rejected'},
+    isOpen: true,
+  },
   '23137': {
     title: "The JSON gateway can run a request without credentials as the user of the member's certificate",
     releases: '3.2-3.4, 3.5.0-3.5.37, 3.6.0-3.6.18, 3.7.0-3.7.5',

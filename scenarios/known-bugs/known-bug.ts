@@ -9,6 +9,8 @@ interface Facts {
   readonly releases: string;
   /** `releases` begins with the oldest one on which the bug was seen, and nobody has traced when it came. */
   readonly mayBeOlder?: true;
+  /** It is in a feature that came with it, so a cluster that is upgraded does not meet it yet. */
+  readonly isOfNewFeature?: true;
   /** Who is affected, and what they notice. */
   readonly affects: string;
   /** What to do. */

@@ -1,4 +1,5 @@
 // scenarios/known-bugs/on-binaries.ts: known bugs of the server that have a plan for binaries, and no case for the model.
+import {copyFirst} from '../../base/copy-first.ts';
 import type {KnownBugs} from './known-bug.ts';
 
 const ONLY_A_PLAN = 'It has a plan for binaries, and no case for the model.';
@@ -52,7 +53,7 @@ export const BUGS_ON_BINARIES: KnownBugs = {
     releases: '3.5-',
     mayBeOlder: true,
     affects: 'New clusters whose founding member stops just after it has created its WAL. It never elects a leader.',
-    workaround: 'Delete the data directory of that member, and start it again.',
+    workaround: copyFirst('Delete the data directory of that member, and start it again.'),
     story: 'The WAL gets its name before the first entries, which add the voters, are in it.',
     sources: '#22924 #22925; etcdserver/bootstrap.go: bootstrapNewWAL',
     notShown: ONLY_A_PLAN,
@@ -124,6 +125,7 @@ export const BUGS_ON_BINARIES: KnownBugs = {
   '23213': {
     title: 'RangeStream repeats and omits keys if it sorts by anything but the key',
     releases: '3.7-',
+    isOfNewFeature: true,
     affects: 'Calls of RangeStream with a sort_target and no sort_order, for more keys than one chunk holds.',
     workaround: 'Use Range to sort.',
     story: 'Each chunk is sorted alone, and the next one starts after its last key, which is not its largest.',
@@ -193,25 +195,11 @@ export const BUGS_ON_BINARIES: KnownBugs = {
     releases: '3.7-',
     mayBeOlder: true,
     affects: 'Members that receive a snapshot while they are saving their own, and then restart.',
-    workaround: 'Replace the member.',
+    workaround: copyFirst('Replace the member.'),
     story: 'The two records can reach the WAL in either order, and recovery takes the last one.',
     sources: '#23280; wal/wal.go: SaveSnapshot, ValidSnapshotEntries',
     notShown: ONLY_A_PLAN,
     onBinaries: {plan: 'late-snapshot-record-23280', rule: 'member-exited', says: 'out of range', triggers: []},
-    isOpen: true,
-  },
-  '23278': {
-    title: 'All who wait for a lock share the permissions of the first',
-    releases: '3.5-',
-    mayBeOlder: true,
-    affects:
-      'Clusters with authentication in which users with different permissions wait in the Lock or Election service of one member.',
-    workaround: 'Lock with the package concurrency of the client, which does not use these services.',
-    story:
-      'The services watch through one client inside the server, whose stream keeps the credentials of its first caller.',
-    sources: '#23278; etcdserver/api/v3client/v3client.go',
-    notShown: ONLY_A_PLAN,
-    onBinaries: {plan: 'waiters-share-permissions-23278', rule: 'permitted-wait-rejected'},
     isOpen: true,
   },
 };

@@ -137,6 +137,7 @@ export class KeyEvents {
     const stream = host.newWatchStream();
     this.stream = stream;
     const refused = yield* host.watchRefusal(range.key, range.rangeEnd, token);
+    if (refused !== undefined && token !== asker.token) host.env.trace.act('23278', {key: range.key});
     if (refused !== undefined) return unmapped(refused);
     stream.watch({...range, watchId: 0, filter: {noPut: false, noDelete: false}});
     return stream;

@@ -22,6 +22,9 @@ export const LEASE_ACTS: ActRules = {
     say: ({member, lease}) =>
       `${member} grants ${lease} with a TTL of more than 9,000,000,000 s, at which its expiry time overflows`,
   },
+  23278: {
+    say: ({member, keys}) => `${member} refuses to wait for ${keys}, because it watches as the user who waited first`,
+  },
   11456: {
     say: ({member, keys, how}) =>
       how === 'client'
