@@ -60,8 +60,10 @@ export const needsOwnCluster = ({isAlone, actions}: Draft): boolean =>
 
 export const hasFaults = ({moves, looks}: Draft): boolean => moves.some(disturbs) || looks === 'restart';
 
+/** Without the restarts of a rolling change, the members must begin with the tested binary, or it never runs. */
 export const withoutFaults = (draft: Draft): Draft => ({
   ...draft,
+  site: {...draft.site, firstBinary: undefined},
   moves: draft.moves.filter((move) => !disturbs(move) && move.do !== 'heal'),
   looks: undefined,
 });

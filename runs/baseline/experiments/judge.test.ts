@@ -5,7 +5,7 @@ import {crashResult} from '../../../cluster/probes/experiments/outcome.ts';
 import {allRequests} from './actions/catalog.ts';
 import {restartOf} from './actions/events.ts';
 import {unexpectedOf} from './comment.ts';
-import {inOrder, ONE} from './draft.ts';
+import {hasFaults, inOrder, ONE} from './draft.ts';
 import {Judge} from './judge.ts';
 
 const exit = (error) => ({check: 'panic', rule: 'member-exited', error, message: error});
@@ -94,6 +94,13 @@ test.each([
   ['without a baseline, a broken guarantee', PLAIN, () => STALE, undefined, 'found'],
 ])('%s', (_, set, build, baseline, expected) => {
   expect(verdictOn(set, build, baseline)).toBe(expected);
+});
+
+test('an answer that the build changes anyway is no failure of a rolling change', () => {
+  const ofBaseline = (draft) => ({...draft, site: {...draft.site, firstBinary: 'baseline'}});
+  const rolling = {...RESTART, sequences: RESTART.sequences.map(ofBaseline)};
+  const neverRuns = (draft) => draft.site.firstBinary !== undefined && !hasFaults(draft);
+  expect(verdictOn(rolling, (draft) => (neverRuns(draft) ? right(draft) : 'other'), right)).toBe('other');
 });
 
 test('a command that crashes is a failure without any fault', () => {
