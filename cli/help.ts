@@ -19,7 +19,7 @@ export const SHORT_HELP: Readonly<Record<string, ShortHelp>> = {
     example: 'campaign --time 1h --binary bin/etcd --state state',
   },
   'pull-request': {
-    options: 'build built base binary baseline time state fail-on accept jobs out json',
+    options: 'build built base heads binary baseline time state fail-on accept jobs out json',
     example: 'pull-request --binary new/etcd --baseline old/etcd',
   },
   upgrade: {

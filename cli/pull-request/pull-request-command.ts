@@ -40,6 +40,7 @@ async function review(names: readonly string[], given: PullRequestArguments): Pr
   const out = given.out ?? (ci.artifacts === undefined ? 'etcdsim-pull-request' : join(ci.artifacts, 'etcdsim'));
   const say = (line: string): void => console.error(logLine(line));
   requireBuilds(given);
+  requireNoNumbers(names);
   // A mistake in these should not wait for two builds.
   const minRuns = given.minRuns ?? (endsByItself(names) ? undefined : minRunsOf(given));
   parseJobs(given.jobs);
@@ -98,10 +99,19 @@ async function review(names: readonly string[], given: PullRequestArguments): Pr
   return code;
 }
 
+/** Other commands take a number for a known bug, but here it is mostly meant as a pull request. */
+function requireNoNumbers(names: readonly string[]): void {
+  const numbers = names.filter((name) => /^#?\d+$/.test(name));
+  if (numbers.length > 0)
+    throw new InputError(
+      `${numbers.join(' ')}: give pull requests with --heads, and a comma between two. To run the case of a known bug, give the name of its file`,
+    );
+}
+
 function requireBuilds(given: PullRequestArguments): void {
-  const {build, binary = [], baseline, realTime} = given;
+  const {build, binary = [], baseline, realTime, heads = []} = given;
   if (realTime.length > 0) throw new InputError('--real-time: builds are compared on the virtual clock; use --binary');
-  if (build === undefined && (binary.length === 0 || baseline === undefined))
+  if (build === undefined && heads.length === 0 && (binary.length === 0 || baseline === undefined))
     throw new InputError(
       'give your command that builds etcd with --build COMMAND, or two finished builds with --binary PATH --baseline PATH',
     );

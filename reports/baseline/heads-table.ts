@@ -73,6 +73,8 @@ function verdictOf({outcome, nothingToTest, fixed = [], ownTests = [], cost}: Re
   return outcome === 'passed' && nothingToTest === undefined ? 'no-evidence' : 'not-tested';
 }
 
+const TOO_FEW = 'its review has made too few runs; raise --time';
+
 /** `claims`: the issues that it says it fixes. */
 export function judged(review: Review, claims: readonly string[]): Judged {
   const {outcome, reason, nothingToTest, causes = [], fixed = [], ownTests, change, cost, failOn = 'new'} = review;
@@ -81,7 +83,8 @@ export function judged(review: Review, claims: readonly string[]): Judged {
   const changes = change?.differences.filter(({isAccepted}) => !isAccepted) ?? [];
   const warningCount = cost?.differences.filter(isOpenWarning).length ?? 0;
   const isJudged = outcome === 'failed' || outcome === 'passed';
-  const doubt = nothingToTest ?? reason ?? `its review has ended as "${outcome}"`;
+  const doubt =
+    nothingToTest ?? reason ?? (outcome === 'not-enough' ? TOO_FEW : `its review has ended as "${outcome}"`);
   const lines = [
     ...harms.map(({title}) => title),
     ...(ownTests?.some(failsWithChange) === true ? ownTestLines(ownTests).slice(0, 1) : []),

@@ -60,7 +60,10 @@ export const kindInAnyBuild = (failure: TestFailure): string =>
 export class TestOutput {
   private readonly hasMarkers: boolean;
   private entry: {readonly source: string; readonly lines: string[]} | undefined;
+  private lastEntry: TestOutput['entry'];
   private failure: TestFailure | undefined;
+  /** Some libraries for assertions log their message, and then fail the test without one. */
+  private lastWords: TestFailure | undefined;
   private crash: {readonly message: string; source: string; caller: string} | undefined;
   private result = '';
   /** Undefined: it has not ended. With `-count`, one failure decides. */
@@ -83,9 +86,12 @@ export class TestOutput {
     const ofGo = isOfGo ? line : '';
     const [, source, text = ''] = ENTRY.exec(line) ?? [];
     const [, result, name = ''] = RESULT.exec(ofGo) ?? [];
+    if (result === 'FAIL' && this.lastEntry !== undefined)
+      this.lastWords ??= {source: this.lastEntry.source, message: oneLine(this.lastEntry.lines)};
     if (result === 'SKIP') this.skipReason ||= oneLine(this.entry?.lines ?? []);
     if (NEXT_LINE_OF_ENTRY.test(line) && this.entry !== undefined) this.entry.lines.push(line);
     else this.entry = source === undefined ? undefined : {source, lines: [text]};
+    this.lastEntry = this.entry ?? this.lastEntry;
     if (result !== undefined && !name.includes('/')) this.result = result;
     else if ((result === 'PASS' || result === 'FAIL' || result === 'SKIP') && this.begun.get(name) !== 'FAIL')
       this.begun.set(name, result);
@@ -121,6 +127,7 @@ export class TestOutput {
     const {failure, crash, afterTests = []} = this;
     if (failure !== undefined) return failure;
     if (crash !== undefined) return {source: crash.source, message: oneLine([crash.message])};
+    if (this.lastWords !== undefined) return this.lastWords;
     return {source: '', message: oneLine([`${end}${afterTests.length > 0 ? ' after the test:' : ''}`, ...afterTests])};
   }
 

@@ -84,6 +84,11 @@ test('the message of a failure is that of its first error, and no line of its lo
   });
 });
 
+test('a test that logs its message and then fails has that message', () => {
+  const output = '\x16=== RUN   TestA\n    a_test.go:5: assertion failed\n\x16--- FAIL: TestA (0.00s)\n';
+  expect(runOf({failure: 'failed with exit code 1', output}, 1).message).toBe('a_test.go:5: assertion failed');
+});
+
 test('a binary that lacks the test has not passed it', () => {
   expect(runOf({failure: undefined, output: 'testing: warning: no tests to run\n\x16PASS\n'}, 1).result).toBe(
     'skipped',

@@ -117,7 +117,7 @@ export function placeDiff(
   ];
   if (lines.length === 0 && now.absent.length > 0 && now.fitting.size + now.misfits.length === 0)
     warnings.push(
-      `The binary has no code from any Go file of the diff: ${someOf(now.absent)}. Its paths must begin at the root of the repository.`,
+      `The binary has no code from any Go file of the diff: ${someOf(now.absent)}. That is usual for a change of a tool or a client. Otherwise, its paths must begin at the root of the repository.`,
     );
   return {lines, functions: [...functions], limits: limitsAt(lines, tables.after), warnings};
 }
