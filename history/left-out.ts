@@ -133,9 +133,8 @@ const TRAFFIC = {
 const EXCUSES = {
   'paused-leader': excuse(
     'a lease ended early after its leader was paused',
-    'a leader that was replaced during a pause continues, and revokes leases that have expired by its own count',
+    'a leader that was replaced during a pause continues, and revokes leases that have expired by its own count (also #22730)',
     '#15247',
-    '#22730',
   ),
   'clock-step': excuse(
     'a lease expired late after a step of the clock',

@@ -65,6 +65,6 @@ test('the summary is one clause for each kind, and the details are one line for 
   expect(leftOutLines(parts)).toEqual([
     'not checked: watches, leases (none in the run)',
     'not sent, to avoid known bugs: negative lease ids (#12535)',
-    'tolerated as a known bug: a lease ended early after its leader was paused (#15247 #22730)',
+    'tolerated as a known bug: a lease ended early after its leader was paused (#15247)',
   ]);
 });

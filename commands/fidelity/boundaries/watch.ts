@@ -176,16 +176,5 @@ export const WATCH_PROBES: Probes<typeof WATCH_CHANGES> = {
   restoreLosesEvents: {case: 'watch-after-snapshot-8411'},
   restoreExitsAtFutureWatch: {case: 'watch-future-revision-9775'},
   repeatsCompactedEnd: {case: 'compacted-again-22294'},
-  keepsCompactedWatch: {
-    show: async ({client, raw}) => {
-      for (const value of ['1', '2']) await client.put('a', value);
-      const calls = await raw();
-      await calls.call('KV/Compact', {revision: 3});
-      const stream = calls.stream('Watch/Watch');
-      for (const startRevision of [0, 2]) stream.send({create: watchCreateRequest.make({key: 'a', startRevision})});
-      await stream.heard();
-      stream.send({progress: {}});
-      return bare(await stream.heard());
-    },
-  },
+  keepsCompactedWatch: {notShown: 'every release has it; the last test compacted-watch shows it on binaries'},
 };

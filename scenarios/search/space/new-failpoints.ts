@@ -11,7 +11,9 @@ import {oneIn} from './odds.ts';
 /** Those that the binaries have, and the model lacks. */
 export function newFailpointsOf(engine: Engine): string[] {
   const builds = engine.program === 'binary' && engine.clock === 'virtual' ? Object.values(engine.binaries) : [];
-  const names = builds.flatMap((build) => (build.hasFailpoints === true ? failpointsOf(locateBuild(build)) : []));
+  // As for its API, a build without flags has not been examined.
+  const examined = builds.filter(({hasFailpoints, flags}) => hasFailpoints === true && flags !== undefined);
+  const names = examined.flatMap((build) => failpointsOf(locateBuild(build)));
   return [...new Set(names).difference(new Set(FAILPOINT_NAMES))];
 }
 
