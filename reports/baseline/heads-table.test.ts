@@ -20,8 +20,9 @@ const costs = (...builds) => ({
   },
 });
 
-test('a saving is named with both amounts', () => {
-  expect(judged(costs(40), []).lines).toEqual(['Cheaper: objects allocated for a range: now 40; before, 100']);
+test('a saving comes first, with both amounts', () => {
+  const [first] = judged({...costs(40), ownTests: []}, []).lines;
+  expect(first).toBe('Cheaper: objects allocated for a range: now 40; before, 100');
 });
 
 test.each([

@@ -89,7 +89,7 @@ export function judged(review: Review, claims: readonly string[]): Judged {
     ...harms.map(({title}) => title),
     ...(ownTests?.some(failsWithChange) === true ? ownTestLines(ownTests).slice(0, 1) : []),
     ...fixLines(fixed),
-    ...ownTestLines(ownTests).slice(0, 1),
+    ...(verdict === 'cheaper' ? [] : ownTestLines(ownTests).slice(0, 1)),
     ...savingsIn(cost).slice(0, 1).map(savingText),
     ...changes.slice(0, 1).map(({text}) => `${counted(changes.length, 'change')} of behaviour: ${text}`),
     ...(warningCount === 0 ? [] : [`${counted(warningCount, 'warning')} about costs`]),
