@@ -122,7 +122,7 @@ export const LEASE_PROBES: Probes<typeof LEASE_CHANGES> = {
     },
   },
   exitsWithoutLeaderKey: {show: async ({raw}) => (await raw()).status('Election/Resign')},
-  sharesTokenOfWaiters: {case: 'waiters-share-permissions-23278'},
+  sharesTokenOfWaiters: {notShown: 'it came with the Lock service, so it has no other side; its case shows it'},
   pausesBetweenForwards: {notShown: 'the time between two attempts of a member; no response has it'},
   limitsPeerRequests: {notShown: 'members send no such request'},
   checksByTicker: {notShown: 'changes the time of an expiry by less than 500 ms'},
