@@ -40,7 +40,13 @@ export interface RunScenarioOptions {
  */
 export function planOf(
   scenarioName: string,
-  {seed, overrides: given = [], through, redrawn}: RunScenarioOptions & Pick<DrawChoice, 'through' | 'redrawn'>,
+  {
+    seed,
+    overrides: given = [],
+    through,
+    redrawn,
+    stretchCount,
+  }: RunScenarioOptions & Pick<DrawChoice, 'through' | 'redrawn' | 'stretchCount'>,
 ): Plan {
   const overrides = settingsIn(given);
   const own = planFileIn(given);
@@ -57,7 +63,7 @@ export function planOf(
   const seedOfPlan = hashText(`${scenario.name}:${seed}`);
   const exemptions = !hasNoExemptions(rest);
   const draw = (from: DrawChoice) => {
-    const ofComplete = scenario.isComplete === true ? {engine, exemptions, through, redrawn} : {};
+    const ofComplete = scenario.isComplete === true ? {engine, exemptions, through, redrawn, stretchCount} : {};
     const drawn = drawPlan(scenario.plansFor({...from, turn: seed, ...ofComplete}), seedOfPlan);
     if (clientOf(engine) !== undefined)
       return applyOverrides(besideProgram(withOwnClients(drawn)), rest, undefined, prepare);

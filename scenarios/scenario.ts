@@ -65,6 +65,8 @@ export interface DrawChoice {
   readonly through?: IntermediaryChoice | undefined;
   /** For a scenario of the generator: the parts that are not those of the seed. */
   readonly redrawn?: Redrawn | undefined;
+  /** For such a scenario: the stretches of requests and faults that share its start and its end. Default: 1. */
+  readonly stretchCount?: number | undefined;
 }
 
 /** Makes a scenario from its definition. */

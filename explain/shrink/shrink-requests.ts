@@ -92,7 +92,7 @@ export class RequestShrinker {
     const times = this.plan.steps.length > 0 ? [] : quietTimes(this.search.best);
     const lastFaultUs = Math.max(...this.plan.faults.map(({atUs}) => atUs));
     const before = times.filter((us) => us <= lastFaultUs || this.plan.faults.length === 0);
-    [1, 3, 7, 15]
+    [1, 3, 7, 15, 31]
       .flatMap((at) => before[at] ?? [])
       .some((us) => this.search.attemptLargeCut(fromTime(this.search.best, us)));
   }

@@ -3,6 +3,7 @@
 // Guarantee: without a time limit, a job depends only on its run. With one, the line of the run says what was chosen.
 
 import {join} from 'node:path';
+import {isDeepStrictEqual} from 'node:util';
 import {must} from '../../base/assert.ts';
 import {hashText} from '../../base/digest.ts';
 import {RECORD_FILE} from '../../base/run-files.ts';
@@ -36,6 +37,11 @@ const LOWERED_ONE_IN = 3;
 /** Such a run can show only wrong answers. */
 const LOWERED_AT_NIGHT_ONE_IN = 10;
 
+/** A start and an end cost as much as a stretch of requests and faults, so in a night several of those share them. */
+const STRETCH_COUNT = 3;
+/** Short runs try more settings in the same time, and give a frequent cause a run that shrinks quickly. */
+const SHORT_ONE_IN = 4;
+
 /** For any machine. */
 export function measuredJob(spec: CampaignSpec, run: RunKey, local: LocalFiles): Job {
   const change = spec.baseline;
@@ -64,6 +70,12 @@ function limitsToLower(spec: CampaignSpec, run: RunKey): readonly Limit[] {
   }
   const isTurn = isAboutChange(spec, run) && roundOf(spec, run) % LOWERED_ONE_IN === 1;
   return isTurn ? (spec.baseline?.largeLimits ?? []) : [];
+}
+
+/** Runs about a change stay short, because the baseline repeats them. */
+function stretchesOf(spec: CampaignSpec, run: RunKey): Pick<Recipe, 'stretchCount'> {
+  const isFree = spec.limits.takesTurns === true && !(spec.baseline !== undefined && isBeginning(spec, run));
+  return isFree && roundOf(spec, run) % SHORT_ONE_IN !== 0 ? {stretchCount: STRETCH_COUNT} : {};
 }
 
 /** The change may be in what triggers a listed bug, so its runs avoid nothing. */
@@ -157,7 +169,7 @@ export class CampaignJobs {
     const variation = this.variations.get(nameOfRun(run));
     const known = variation ? {recipe: variation} : (this.reachingPlanOf(run) ?? this.storedPlanOf(run));
     const {plan, recipe}: KnownPlan = known ?? {recipe: this.newRecipeOf(run, job)};
-    const isOfSeed = known === undefined && recipe?.seed === job.seed && recipe.through === undefined;
+    const isOfSeed = known === undefined && isDeepStrictEqual(recipe, {seed: job.seed});
     const limits = limitsToLower(spec, run);
     if (isOfSeed && limits.length === 0) return {...job, recipe};
     const drawn = this.withStalls(plan ?? this.planOf(must(recipe, 'it has no plan'), job), run);
@@ -171,12 +183,12 @@ export class CampaignJobs {
     return plan === undefined ? job : jobWithPlan(job, plan, this.out ?? '', run);
   }
 
-  private planOf({seed, hasOneRelease, through, redrawn}: Recipe, job: Job): Plan {
+  private planOf({hasOneRelease, ...drawn}: Recipe, job: Job): Plan {
     const release = this.spec.baseline?.replaces;
     const isChosen = job.overrides.some(({path}) => path === 'cluster.release' || path === 'path');
     const one = hasOneRelease === true && release !== undefined && !isChosen ? [release] : [];
     const overrides = [...job.overrides, ...one.map((value) => ({path: 'cluster.release', value}))];
-    return planOf(SEARCH, {seed, overrides, through, redrawn});
+    return planOf(SEARCH, {...drawn, overrides});
   }
 
   /** Every second run through a changed client or proxy stalls there. */
@@ -220,7 +232,10 @@ export class CampaignJobs {
     const round = roundOf(spec, run);
     const aim = round % 8 < eighths && isBeginning(spec, run) ? all[Math.floor(round / 2) % all.length] : undefined;
     if (aim !== undefined) return {seed, through: {program: aim.program, package: aim.package}};
-    const recipeOf = (attempt: number): Recipe => ({seed: attempt === 0 ? seed : hashText(`${seed} ${attempt}`) >>> 0});
+    const recipeOf = (attempt: number): Recipe => ({
+      seed: attempt === 0 ? seed : hashText(`${seed} ${attempt}`) >>> 0,
+      ...stretchesOf(spec, run),
+    });
     return recipeOf(attemptWithout(avoidedBy(spec, run), (attempt) => this.planOf(recipeOf(attempt), job)));
   }
 }

@@ -19,7 +19,7 @@ import {constrained} from './constraints.ts';
 import {withFlags} from './draw-flags.ts';
 import {type Order, writeOrder} from './order.ts';
 import type {PlanPart, Redrawn} from './recipe.ts';
-import {type Mix, Sampler} from './sample.ts';
+import {type Mix, Sampler, type Swarm} from './sample.ts';
 import {call, put} from './space/calls.ts';
 import {allowsUsers} from './space/client-packages.ts';
 import {configured, type Wishes} from './space/configuration.ts';
@@ -63,6 +63,15 @@ export interface Frame extends Pick<Wishes, 'releases' | 'hasOperator'>, Pick<In
   readonly hasFixedLength: boolean;
   readonly hasFixedSize: boolean;
   readonly redrawn?: Redrawn | undefined;
+  /** How often the run draws from the tables. It has one start and one end. Default: 1. */
+  readonly stretchCount?: number | undefined;
+}
+
+/** What one stretch of a run has drawn. */
+interface Stretch {
+  readonly topics: readonly TopicName[];
+  readonly situations: readonly SituationName[];
+  readonly faults: readonly DrawnFaultKind[];
 }
 
 /** Of one run, from each table. */
@@ -73,6 +82,7 @@ const SITUATION_COUNT = 7;
 const SITUATIONS_MAX = 400;
 const CRASHES: readonly DrawnFaultKind[] = ['kill', 'power-off', 'power-off-before-fsync'];
 const USERS_PERCENT = 40;
+const TOPICS_OF_USERS: readonly TopicName[] = ['permissions', 'permissions', 'users', 'logins'];
 /** Of a lease that lasts for most of a run. */
 const RENEWAL_COUNT = 14;
 /** Until the users exist. */
@@ -92,9 +102,15 @@ function canRestore({releases, engine}: Frame): boolean {
   );
 }
 
-function drawSituations(plan: Plan, mix: Mix, frame: Frame, hasUsers: boolean, random: Random): SituationName[] {
+function drawSituations(
+  mix: Mix,
+  frame: Frame,
+  memberCount: number,
+  hasUsers: boolean,
+  random: Random,
+): SituationName[] {
   const isMet: Partial<Record<Need, boolean>> = {
-    peers: plan.cluster.memberCount >= 3,
+    peers: memberCount >= 3,
     users: hasUsers,
     binary: offers(frame.engine, 'functions'),
     operator: frame.hasOperator,
@@ -152,7 +168,14 @@ function withScript(plan: Plan, {steps, faults, requests}: Script, engine: Engin
 }
 
 /** Returns the time at which the first leases and users exist. */
-function write(scene: Sampler, {safetyUs}: Plan, frame: Frame, hasUsers: boolean, order?: Order): number {
+function write(
+  scene: Sampler,
+  {safetyUs}: Plan,
+  frame: Frame,
+  hasUsers: boolean,
+  later: readonly Swarm[],
+  order?: Order,
+): number {
   const {releases} = frame;
   const {script, random, electionUs} = scene;
   // By then the members have a leader.
@@ -196,6 +219,11 @@ function write(scene: Sampler, {safetyUs}: Plan, frame: Frame, hasUsers: boolean
     else for (let count = 0; count < SITUATION_COUNT / partCount; count++) scene.next();
   }
   if (!frame.hasFixedLength) scene.finish();
+  for (const swarm of later) {
+    scene.turnTo(swarm);
+    for (let count = 0; count < SITUATION_COUNT; count++) scene.next();
+    scene.finish();
+  }
   if (frame.hasFixedLength || !oneIn(random, frame.engine.program === 'model' ? 2 : 10)) return readyUs;
   script.lead(scene.member());
   writeEpisode(scene, quietTime(scene));
@@ -211,19 +239,32 @@ export function generatePlan(base: Plan, mix: ListedMix, frame: Frame, random: R
     canLogIn(base, frame) &&
     allowsUsers(frame.through?.package);
   const canInject = (kind: Fault['kind']): boolean => obstacleTo({kind}, engine) === undefined;
-  const topics = fewOf(FEW.topics, TOPICS, streamOf('topics'), mix.topics);
-  if (hasUsers) topics.push(random.pick(['permissions', 'permissions', 'users', 'logins']));
+  const drawTopics = (own: Random, ofUsers: Random): TopicName[] => [
+    ...fewOf(FEW.topics, TOPICS, own, mix.topics),
+    ...(hasUsers ? [ofUsers.pick(TOPICS_OF_USERS)] : []),
+  ];
+  const topics = drawTopics(streamOf('topics'), random);
   const order = mix.order?.filter((name) => hasUsers || SITUATIONS[name].needs?.includes('users') !== true);
-  const situations = order ?? drawSituations(base, mix, frame, hasUsers, streamOf('situations'));
-  const entries = [...topics.map((name) => TOPICS[name]), ...situations.map((name) => SITUATIONS[name])];
+  const situations = order ?? drawSituations(mix, frame, base.cluster.memberCount, hasUsers, streamOf('situations'));
   // One member costs a third of three.
   const needsPeers = hasOperator || situations.some((name) => SITUATIONS[name].needs?.includes('peers'));
   const memberCount = needsPeers || frame.hasFixedSize || oneIn(random, 2) ? base.cluster.memberCount : 1;
-  const faults = drawFaults(
-    mix,
-    (kind) => canInject(kind) && (memberCount > 1 || FAULTS[kind].needsPeers !== true),
-    streamOf('faults'),
-  );
+  const fits = (kind: DrawnFaultKind): boolean =>
+    canInject(kind) && (memberCount > 1 || FAULTS[kind].needsPeers !== true);
+  const first: Stretch = {topics, situations, faults: drawFaults(mix, fits, streamOf('faults'))};
+  const laterCount = order === undefined && !frame.hasFixedLength ? (frame.stretchCount ?? 1) - 1 : 0;
+  const later = Array.from({length: laterCount}, (_, at): Stretch => {
+    const own = random.stream(`stretch ${at + 2}`);
+    return {
+      topics: drawTopics(own.stream('topics'), own),
+      situations: drawSituations(mix, frame, memberCount, hasUsers, own.stream('situations')),
+      faults: drawFaults(mix, fits, own.stream('faults')),
+    };
+  });
+  const entries = [first, ...later].flatMap((one) => [
+    ...one.topics.map((name) => TOPICS[name]),
+    ...one.situations.map((name) => SITUATIONS[name]),
+  ]);
   const wishes: Wishes = {
     releases: [...new Set([frame.origin ?? [], releasesOf(base), releases].flat())],
     entries,
@@ -238,16 +279,21 @@ export function generatePlan(base: Plan, mix: ListedMix, frame: Frame, random: R
   const plan = mix.adjust?.(drawn) ?? drawn;
   const features = {...commonFeatures(releases, memberCount, random.below(2)), largeValues: false};
   const streamsRanges = releases.every((release) => isServed(release, '/etcdserverpb.KV/RangeStream'));
-  const calls = callDrawer(topics, features, {hasUsers, streamsRanges}, streamOf('calls'));
+  const swarmOf = (stretch: Stretch, name: string): Swarm => ({
+    ...stretch,
+    isDense: later.length > 0,
+    calls: callDrawer(stretch.topics, features, {hasUsers, streamsRanges}, streamOf('calls', name)),
+  });
+  const laterSwarms = later.map((one, at) => swarmOf(one, `calls ${at + 2}`));
   const script = new Script(plan, hasOperator ? 'all' : 'faults and requests', streamOf('moves'));
-  const readyUs = write(new Sampler(script, {faults, situations, calls}), plan, frame, hasUsers, order);
+  const readyUs = write(new Sampler(script, swarmOf(first, 'calls')), plan, frame, hasUsers, laterSwarms, order);
   const safetyUs = frame.hasFixedLength ? plan.safetyUs : script.nowUs;
   const written = withScript(
     {
       ...plan,
       ...(offers(engine, 'functions') && {checksProcesses: true}),
       safetyUs,
-      subset: [...new Set([...topics, ...faults, ...situations])],
+      subset: [...new Set([first, ...later].flatMap((one) => [...one.topics, ...one.faults, ...one.situations]))],
     },
     script,
     engine,

@@ -86,6 +86,7 @@ function drawFrame({steps, direction}: Preset, path: readonly string[], choice: 
     engine,
     through: choice.through,
     redrawn: choice.redrawn,
+    stretchCount: choice.stretchCount,
     hasOperator: upgrades || (random.below(100) < (steps?.percent ?? 0) && operable.length > 0),
     origin: canHaveOrigin && random.below(3) === 0 ? originOf(releases) : undefined,
     hasFixedLength: safetyUs !== undefined,
@@ -107,7 +108,9 @@ export function presetScenario(preset: Preset): Scenario {
     const bases = planArbitrary(parts, {...choice, release: path.at(-1), path: undefined, history: refused});
     checkPast(history, must(path.at(direction === undefined ? -1 : 0), 'a run has a release'));
     return fc.tuple(fc.noBias(bases), between(0, 1_000_000_000)).map(([drawn, lot]) => {
-      const eventsMax = Math.ceil((EVENTS_PER_SECOND_MAX * Math.max(SAFETY_US, drawn.safetyUs)) / SECOND_US);
+      const eventsMax = Math.ceil(
+        (EVENTS_PER_SECOND_MAX * Math.max(SAFETY_US * (choice.stretchCount ?? 1), drawn.safetyUs)) / SECOND_US,
+      );
       // A campaign has each seed on several paths, where the same plan would mostly find the same.
       const random = Random.fromSeed(lot).stream(choice.path?.slice(0, -1).join() ?? '');
       const frame = drawFrame(preset, path, choice, random);

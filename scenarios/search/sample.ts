@@ -19,13 +19,14 @@ export interface Mix {
   readonly targets?: readonly Target[];
 }
 
-/** What one run uses. */
+/** What one stretch of a run uses. */
 export interface Swarm {
   readonly faults: readonly DrawnFaultKind[];
   readonly situations: readonly SituationName[];
   readonly targets?: readonly Target[] | undefined;
   /** Absent: steady clients send all requests. */
   readonly calls?: Scene['calls'];
+  readonly isDense?: boolean;
 }
 
 /** New machines in one run. Each further member makes it slower. */
@@ -36,8 +37,7 @@ export class Sampler implements Scene {
   readonly random: Scene['random'];
   readonly electionUs: number;
   readonly targets: readonly Target[];
-  readonly calls: Scene['calls'];
-  private readonly swarm: Swarm;
+  private swarm: Swarm;
   /** Those that last, and those that come only once and are over. */
   private readonly excluded = new Set<SituationName>();
   /** What each situation that lasts admits, the outermost first. */
@@ -50,10 +50,22 @@ export class Sampler implements Scene {
     this.random = script.random;
     this.electionUs = script.cluster.tickMs * script.cluster.electionTicks * 1_000;
     this.targets = swarm.targets ?? ANY_TARGETS;
-    this.calls = swarm.calls ?? (() => []);
     this.swarm = swarm;
     this.machinesBefore = script.machineCount;
     this.favourite = script.leader;
+  }
+
+  get calls(): Scene['calls'] {
+    return this.swarm.calls ?? (() => []);
+  }
+
+  get isDense(): boolean {
+    return this.swarm.isDense === true;
+  }
+
+  /** The next stretch begins. */
+  turnTo(swarm: Swarm): void {
+    this.swarm = swarm;
   }
 
   member(): string {

@@ -4,7 +4,7 @@ import type {CallOf, PlannedCall} from '../../../cluster/clients/requests/reques
 import {reference} from '../../../cluster/protocol/generator/arbitraries.ts';
 import type {Fields} from '../../../cluster/protocol/generator/bindings.ts';
 import type {Plain} from '../../../cluster/protocol/generator/codec.ts';
-import {anyScale} from './odds.ts';
+import {anyScale, oneIn} from './odds.ts';
 
 /** Those of most random requests. */
 export const USUAL_KEYS = {key: 'a', range_end: 'l'} as const;
@@ -26,6 +26,13 @@ export const write = (random: Random): CallOf<'call'> =>
   random.below(3) === 0 ? call('KV/DeleteRange', {key: random.pick(KEYS)}) : put(random);
 
 export const read = (): CallOf<'call'> => call('KV/Range', USUAL_KEYS);
+
+/** Of one key or of all, now or a moment ago. */
+export const anyRead = (random: Random): CallOf<'call'> =>
+  call('KV/Range', {
+    ...(oneIn(random, 2) ? USUAL_KEYS : {key: random.pick(KEYS)}),
+    ...random.pick([{}, {}, {serializable: true}, {revision: revisionAt('head', -random.below(4))}]),
+  });
 
 const RENEWAL_STREAM = 7;
 

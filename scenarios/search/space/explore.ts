@@ -12,7 +12,7 @@ import {anyMember, type Scene, type Situation} from './scene.ts';
 import {RETURN_US} from './script.ts';
 import {named, onState, sent, type Timed} from './targets.ts';
 import {giveRole, type Variation, Visit} from './visit.ts';
-import {crowd, sessions, volley, withAftermath, writeEpisode} from './volleys.ts';
+import {crowd, readers, sessions, volley, withAftermath, writeEpisode} from './volleys.ts';
 
 const SESSION_MAX = 8;
 /** Requests that make no entry of the log, or that wait for others. */
@@ -50,7 +50,10 @@ function strike(scene: Scene, {failpoints, moments = []}: Situation, member: str
     () => crowd(scene, named(member)),
     () => sessions(scene, SESSION_MAX).moves,
   ]);
-  return withAftermath(scene, [...(fault === undefined ? [] : aimed(fault)), ...timed(company())]);
+  return withAftermath(scene, [
+    ...(fault === undefined ? [] : aimed(fault)),
+    ...timed([...company(), ...readers(scene, named(member))]),
+  ]);
 }
 
 export function explore(scene: Scene, situation: Situation, member = scene.member()): void {

@@ -87,6 +87,8 @@ export interface Scene extends FaultSetting {
   readonly script: Script;
   /** For faults that are aimed at no member in particular. */
   readonly targets: readonly Target[];
+  /** More clients have sessions at once, and readers watch each recovery. */
+  readonly isDense: boolean;
   /** Most situations of a run are about one member, so that each meets what the others have left. */
   member(): string;
   /** A fault of a kind that this run uses. Undefined: there is none. */

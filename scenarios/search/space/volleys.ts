@@ -3,7 +3,7 @@
 
 import type {PlannedCall} from '../../../cluster/clients/requests/request-schema.ts';
 import type {Fault, Target} from '../../../cluster/control/faults/fault-schema.ts';
-import {burst, read, sleep, write} from './calls.ts';
+import {anyRead, burst, read, sleep, write} from './calls.ts';
 import {impatient} from './habits.ts';
 import {anyScale, oneIn} from './odds.ts';
 import {anyMember, type Episode, type Scene} from './scene.ts';
@@ -12,6 +12,10 @@ import {REQUEST_US} from './visit.ts';
 
 const MOVES_MAX = 4;
 const FAULT_ONE_IN = 8;
+/** A fault leaves the last write of each without an outcome, and the search for an order doubles with every such write. */
+const CALLERS_MAX = {usual: 3, dense: 6} as const;
+const READERS_MAX = 5;
+const READS_MAX = 16;
 
 function oneMove(scene: Scene, target: Target): Timed {
   const {random} = scene;
@@ -33,6 +37,19 @@ export function volley(scene: Scene, target: Target): Timed[] {
   }));
 }
 
+/**
+ * Clients that read at the same pace, and so share their rounds of raft. Unlike writes, reads repair nothing that a fault
+ * has left, and the more there are, the likelier one meets the moment in which a member is half way through its work.
+ */
+export function readers({random, isDense}: Scene, target: Target): Timed[] {
+  if (!isDense) return [];
+  const count = anyScale(random, READS_MAX / 4, READS_MAX);
+  const pause = oneIn(random, 3) ? [] : [sleep(anyScale(random, 1_000, 16_000))];
+  return Array.from({length: random.between(2, READERS_MAX)}, () =>
+    sent(0, target, Array.from({length: count}, () => [anyRead(random), ...pause]).flat()),
+  );
+}
+
 /** A few clients, each with one request after the other. Some change their member each time, and some leave time for commits. */
 export function sessions(scene: Scene, countMax = 40): Episode {
   const {random} = scene;
@@ -40,11 +57,12 @@ export function sessions(scene: Scene, countMax = 40): Episode {
   const pauseUsMax = random.pick([0, 0, 0, 128_000]);
   const paced = (one: PlannedCall): PlannedCall[] =>
     pauseUsMax > 0 && oneIn(random, 3) ? [sleep(anyScale(random, 16_000, pauseUsMax)), one] : [one];
-  const moves = Array.from({length: random.between(1, 3)}, () => ({
+  const moves = Array.from({length: random.between(1, scene.isDense ? CALLERS_MAX.dense : CALLERS_MAX.usual)}, () => ({
     ...sent(random.below(REQUEST_US), anyMember(scene), scene.calls(count).flatMap(paced)),
     ...(oneIn(random, 2) && {roams: true as const}),
   }));
-  return {moves, lengthUs: count * (REQUEST_US + (pauseUsMax >> 3))};
+  const reading = scene.isDense ? readers(scene, anyMember(scene)) : [];
+  return {moves: [...moves, ...reading], lengthUs: count * (REQUEST_US + (pauseUsMax >> 3))};
 }
 
 /** Requests that do not wait for each other, so that all of them meet a member that is held. */
