@@ -160,6 +160,9 @@ export function optionalScenariosOf(spec: Pick<CampaignSpec, 'targets' | 'shard'
 export const isReview = ({baseline, past}: Pick<CampaignSpec, 'baseline' | 'past'>): boolean =>
   baseline !== undefined && past === undefined;
 
+/** Is it a night on the build of the last night? */
+export const isUnchanged = ({past}: Pick<CampaignSpec, 'past'>): boolean => past?.change === 'none';
+
 /** Is the baseline the same file as the tested build? */
 export const isOwnBaseline = ({baseline, overrides}: Pick<CampaignSpec, 'baseline' | 'overrides'>): boolean =>
   baseline !== undefined &&

@@ -19,7 +19,7 @@ import type {PlannedQueue} from '../../runs/queue.ts';
 import type {CampaignResults} from '../../runs/results/campaign-results.ts';
 import {isOverdrawn, turnsBesideWorkers, turnsOf} from '../../runs/schedule/policy.ts';
 import {secretOf} from '../../runs/secrecy/withhold.ts';
-import type {RunKey} from '../../runs/spec.ts';
+import {isUnchanged, type RunKey} from '../../runs/spec.ts';
 import {nightsBefore} from '../../runs/state/state.ts';
 import type {Stopper} from '../../runs/stopper.ts';
 import {FolderQueue} from './queue/folder-queue.ts';
@@ -247,6 +247,7 @@ export class Coordinator {
       runWork: this.runWork,
       promised,
       longCount: threads.longCount,
+      isUnchanged: isUnchanged(file.spec),
     });
   }
 
@@ -319,7 +320,8 @@ export class Coordinator {
     const {spec} = this.file;
     const {reproductions} = this;
     const seconds = stopper.secondsLeft;
-    const isTime = (dueCount: number): boolean => seconds < secondsForReproductions(this.limitSeconds, dueCount);
+    const isTime = (dueCount: number): boolean =>
+      seconds < secondsForReproductions(this.limitSeconds, dueCount, isUnchanged(spec));
     if (this.reproducing || reproductions === undefined || !isTime(Number.POSITIVE_INFINITY)) return;
     const causes = () => results.reportSoFar(this.file).causes;
     if (!isTime(reproductions.due(causes()).length)) return;

@@ -24,6 +24,7 @@ import {isCasePlan} from '../../library/journal/record.ts';
 import {ACT_RULES} from '../../scenarios/known-bugs/acts.ts';
 import {parseRecordedPlan} from '../../scenarios/plan/plan.ts';
 import {isFixable} from '../../server-core/release/released.ts';
+import {type ListedCause, listedBlame} from './listed-causes.ts';
 import {fixesOf, nameOfCure} from './names.ts';
 
 export interface Attribution {
@@ -37,6 +38,8 @@ export interface KnownCauses {
   readonly changes: readonly Cure[];
   /** Known bugs and changes that the user accepts. A violation that they cause is no other failure. */
   readonly accepted: readonly string[];
+  /** Causes of this very build that have the finding of the run. */
+  readonly listed?: readonly ListedCause[];
 }
 
 /** The failed run is not shrunk first, so a single experiment can be expensive. */
@@ -53,7 +56,7 @@ const unknownCause = (plant: string | undefined): Diagnosis => ({plant, cure: un
 export async function attribute(record: RunRecord, place: string, known: KnownCauses): Promise<Attribution> {
   const budget = new Budget(SEARCH_EVENTS);
   // The model has no client or proxy of etcd, so no known bug can be switched off in such a run.
-  if (record.through !== undefined) return {diagnosis: blameIn(record, place, budget), hasOther: false};
+  if (record.through !== undefined) return {diagnosis: blameIn(record, place, known, budget), hasOther: false};
   const run = await repeatableIn(record, place);
   if (run === undefined) return {diagnosis: unknownCause(record.plant), hasOther: false};
   const found = await attributionOf(run, known);
@@ -67,9 +70,10 @@ export async function attribute(record: RunRecord, place: string, known: KnownCa
 }
 
 /** A case has asked for its intermediary, so its failure keeps that name. */
-function blameIn(record: RunRecord, place: string, budget: Budget): Diagnosis {
+function blameIn(record: RunRecord, place: string, {listed = []}: KnownCauses, budget: Budget): Diagnosis {
   const run = isCasePlan(record.plan) ? undefined : failedRunIn(record, parseRecordedPlan(record.plan, place));
-  return {...unknownCause(record.plant), isOpaque: true, ...(run && whoseBug(run, budget))};
+  const blame = run && (listedBlame(run.plan, listed) ?? whoseBug(run, budget));
+  return {...unknownCause(record.plant), isOpaque: true, ...blame};
 }
 
 /** For a campaign that must know at once whether a run is accepted. The search is made only if accepted bugs have acted. */

@@ -38,6 +38,7 @@ import {
 import {keptRunsOf} from './kept-runs.ts';
 import {laterChangesFor} from './later-changes.ts';
 import {LikelyTriggers} from './likely-triggers.ts';
+import {type ListedCause, listedCauses, listedLike} from './listed-causes.ts';
 import {shortNameOf} from './names.ts';
 import {ReplayQueue} from './replay-queue.ts';
 import {type RunSource, type Sources, sourceOf} from './run-source.ts';
@@ -86,9 +87,11 @@ export class CampaignCauses {
   private readonly sameBugs: SameBugs;
   private readonly order: ExplanationOrder;
   private readonly triggers: LikelyTriggers | undefined;
+  private readonly listed: readonly ListedCause[];
 
   constructor(options: CausesOptions) {
     this.options = options;
+    this.listed = listedCauses(options);
     const saved = (options.saved ?? []).flatMap((one) => one ?? []);
     this.queue = new ReplayQueue(options, saved);
     this.explanations = new Explanations(options);
@@ -281,9 +284,17 @@ export class CampaignCauses {
     const isFirst = group.counts.length === 0;
     countIn(group, {like: run, count: 1});
     keepIn(group, [run]);
-    if (isFirst && this.queue.replays.get(name)?.result !== 'passes') this.explanations.reuse(group);
+    if (isFirst && this.queue.replays.get(name)?.result !== 'passes') this.takeOver(group);
     if (isFirst) this.sameBugs.recall(group);
     if (isFirst && !isQuiet) this.options.onCause?.(name);
+  }
+
+  /** On the same build, a cause also keeps its page and its number, each of which would cost further runs. */
+  private takeOver(group: Group): void {
+    const listed = this.listed.find(({name}) => name === group.name);
+    if (listed === undefined) return this.explanations.reuse(group);
+    this.explanations.recall(group);
+    group.publicBug = listed.publicBug;
   }
 
   private settle(run: KeptRun, {diagnosis, hasOther}: Attribution): Group {
@@ -343,7 +354,8 @@ export class CampaignCauses {
       this.tried.add(run);
       const accepted = this.options.accepted.fixes;
       const changes = laterChangesFor(run, this.causes.values(), this.options.state);
-      return [{kind: 'attribute', run: source, changes, accepted}, run];
+      const listed = listedLike(run.findingName, this.listed);
+      return [{kind: 'attribute', run: source, changes, accepted, listed}, run];
     }
     return undefined;
   }

@@ -28,7 +28,7 @@ export class FirstLooks {
     this.sourceOf = sourceOf;
   }
 
-  /** Every night asks again, because its build can have the fix. */
+  /** A night on another build asks again, because that can have the fix. */
   nextPublicBug(groups: Iterable<Group>): [CauseTask, KeptRun] | undefined {
     const {overrides} = this.options.spec;
     if (buildsIn(overrides) === undefined) return undefined;

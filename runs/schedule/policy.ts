@@ -9,30 +9,34 @@ import {COST} from '../../reports/baseline/cost-summary.ts';
 import {DIFFERENTIAL} from '../../reports/baseline/differential-summary.ts';
 import {audits} from '../../scenarios/catalog/audits.ts';
 import type {SecondsByPurpose, Turns} from '../causes/turns.ts';
-import {type CampaignSpec, isOwnBaseline, isPart, isReview, SEARCH} from '../spec.ts';
+import {type CampaignSpec, isOwnBaseline, isPart, isReview, isUnchanged, SEARCH} from '../spec.ts';
 
 /**
  * The shares of new runs. `scenarios` are all others and the user's cases, and `cases` are the shipped ones.
  * - usual: on the model, with --seeds, and with scenarios that the user has named.
  * - night: `all` on a binary. There, FOR_FINDS is added.
+ * - unchanged: a night on the last night's build. Audits and cases would mostly repeat what they did then.
  * - change: with a baseline that differs, which in a night holds for its beginning.
  */
 const OF_RUNS = {
-  search: {usual: 50, night: 44, change: 30},
-  audits: {usual: 22, night: 28, change: 2},
-  scenarios: {usual: 17, night: 3, change: 9},
-  cases: {usual: 3, night: 1, change: 4},
-  experiments: {usual: 8, night: 3, change: 18},
-  differential: {usual: 33, night: 8, change: 33},
-  cost: {usual: 6, night: 2, change: 6},
+  search: {usual: 50, night: 44, unchanged: 88, change: 30},
+  audits: {usual: 22, night: 28, unchanged: 4, change: 2},
+  scenarios: {usual: 17, night: 3, unchanged: 1, change: 9},
+  cases: {usual: 3, night: 1, unchanged: 0.5, change: 4},
+  experiments: {usual: 8, night: 3, unchanged: 1.5, change: 18},
+  differential: {usual: 33, night: 8, unchanged: 2, change: 33},
+  cost: {usual: 6, night: 2, unchanged: 0.5, change: 6},
 } as const;
 
 /** The sources divide it as they have found the new causes of the last nights. The search has it until one has found any. */
-const FOR_FINDS = 28;
+const FOR_FINDS = {night: 28, unchanged: 8} as const;
 const NIGHTS_WITH_FINDS = 14;
 
 /** The shares of the work for causes, where all new runs together have 100. */
-const OF_CAUSES = {replays: 12, explanations: 16, comparisons: 100} as const;
+const OF_CAUSES = {
+  usual: {replays: 12, explanations: 16, comparisons: 100},
+  unchanged: {replays: 4, explanations: 8, comparisons: 100},
+} as const;
 /** A task cannot stop within a run, so it can pass its limit. At this part of the time, its thread is ended. */
 const OVERDRAWN = 0.25;
 
@@ -85,9 +89,10 @@ export function shareOf(
   spec: CampaignSpec,
   nights: readonly EarlierNight[],
 ): (runSeconds: number) => number {
-  const {usual, night, change} = OF_RUNS[source];
+  const {usual, change, ...ofNights} = OF_RUNS[source];
+  const night = isUnchanged(spec) ? 'unchanged' : 'night';
   const {takesTurns = false, timeMs} = spec.limits;
-  const later = takesTurns ? night + FOR_FINDS * partOfFinds(source, spec, nights) : usual;
+  const later = takesTurns ? ofNights[night] + FOR_FINDS[night] * partOfFinds(source, spec, nights) : usual;
   if (!hasChange(spec)) return () => later;
   const {sparesMembers, changed, ofLibraries} = spec.baseline ?? {};
   const isOfLibraries = ofLibraries !== undefined && ofLibraries.length === changed?.length;
@@ -112,16 +117,19 @@ export interface Progress {
   readonly promised: SecondsByPurpose;
   /** The threads that replay, explain or compare thoroughly. */
   readonly longCount: number;
+  /** See isUnchanged(). */
+  readonly isUnchanged: boolean;
 }
 
 /** What may begin while new seeds are left. Half of the threads always stay with those. */
 export function turnsOf(progress: Progress): Turns {
   const {threadCount, limitSeconds, secondsLeft, runSeconds, runWork, promised, longCount} = progress;
-  const isDue = (purpose: keyof typeof OF_CAUSES): boolean =>
-    longCount < threadCount / 2 && promised[purpose] / OF_CAUSES[purpose] < runSeconds / 100;
+  const shares = OF_CAUSES[progress.isUnchanged ? 'unchanged' : 'usual'];
+  const isDue = (purpose: keyof typeof shares): boolean =>
+    longCount < threadCount / 2 && promised[purpose] / shares[purpose] < runSeconds / 100;
   // Without a time limit, explanations follow the last run. Then no timing decides which run each one takes.
   if (!Number.isFinite(limitSeconds)) return {explains: false, replaySeconds: isDue('replays') ? limitSeconds : 0};
-  const {replays, explanations} = OF_CAUSES;
+  const {replays, explanations} = shares;
   const secondsPerShare = (limitSeconds * threadCount) / (100 + replays + explanations);
   const left = (share: number, used: number): number => Math.max(0, share * secondsPerShare - used);
   return {

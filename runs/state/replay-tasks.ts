@@ -36,7 +36,7 @@ export function sparedCauses({state, spec}: Pick<Campaign, 'state' | 'spec'>): E
   const last = nights.at(-1);
   const change = spec.past?.change ?? 'unknown';
   if (last === undefined || change === 'unknown') return [];
-  const isUnchanged = ({executed}: EarlierCause): boolean =>
+  const isUntouched = ({executed}: EarlierCause): boolean =>
     change === 'none' || (executed !== undefined && !executesAny(executed, spec.baseline?.changed ?? []));
   const isSettled = ({name}: EarlierCause): boolean =>
     Object.hasOwn(last.causes, name) || last.resolved.includes(name) || last.spared?.includes(name) === true;
@@ -55,7 +55,7 @@ export function sparedCauses({state, spec}: Pick<Campaign, 'state' | 'spec'>): E
   };
   const hasTurn = ({name}: EarlierCause): boolean => ((hashText(name) >>> 0) + nights.length) % TURN_NIGHTS === 0;
   return state.causes.filter(
-    (one) => one.small?.isReal === true && isSettled(one) && isUnchanged(one) && !needsRun(one) && !hasTurn(one),
+    (one) => one.small?.isReal === true && isSettled(one) && isUntouched(one) && !needsRun(one) && !hasTurn(one),
   );
 }
 

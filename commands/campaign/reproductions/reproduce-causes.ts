@@ -32,7 +32,7 @@ import type {ReproductionTask} from './reproduction-worker.ts';
 
 /** In less, a night would have hardly any runs. */
 const NIGHT_SECONDS_MIN = 600;
-const SHARE_MAX = 0.25;
+const SHARE_MAX = {usual: 0.25, unchanged: 0.1} as const;
 const SECONDS_MAX = 1_800;
 /** What the step takes for one cause, on one thread. */
 const SECONDS_OF_ONE = 60;
@@ -46,9 +46,9 @@ const CONFIRM_SECONDS_MIN = 20;
 const COMPILING_SECONDS_MIN = 45;
 
 /** The end of a night of this length that belongs to this step, if so many causes are due. */
-export const secondsForReproductions = (limitSeconds: number, dueCount: number): number =>
+export const secondsForReproductions = (limitSeconds: number, dueCount: number, isUnchanged = false): number =>
   Number.isFinite(limitSeconds) && limitSeconds >= NIGHT_SECONDS_MIN
-    ? Math.min(SHARE_MAX * limitSeconds, SECONDS_MAX, SECONDS_OF_ONE * dueCount)
+    ? Math.min(SHARE_MAX[isUnchanged ? 'unchanged' : 'usual'] * limitSeconds, SECONDS_MAX, SECONDS_OF_ONE * dueCount)
     : 0;
 
 export interface ReproduceOptions {

@@ -1,0 +1,37 @@
+// runs/causes/listed-causes.ts: what the last nights have found out about the causes of a build, for a night on that same build.
+// Guarantee: with any other build, nothing is taken over, because a change can bring a new bug with an old symptom.
+
+import type {Diagnosis} from '../../explain/cause/failure.ts';
+import {traitsOf} from '../../explain/cause/triggers.ts';
+import {CLIENT_PACKAGES} from '../../history/through.ts';
+import type {Plan} from '../../scenarios/plan/plan.ts';
+import {type CampaignSpec, isUnchanged} from '../spec.ts';
+import {type EarlierCause, nightsBefore, type State} from '../state/state.ts';
+import {packageInName, withoutPackage} from './names.ts';
+
+export type ListedCause = Pick<EarlierCause, 'name' | 'trigger' | 'publicBug'>;
+
+/** The causes that the last night has seen on tonight's build, or has known to be there. */
+export function listedCauses({state, spec}: {readonly state: State; readonly spec: CampaignSpec}): ListedCause[] {
+  const last = nightsBefore(state, spec.id).at(-1);
+  if (last === undefined || !isUnchanged(spec)) return [];
+  return state.causes
+    .filter(({name}) => Object.hasOwn(last.causes, name) || last.spared?.includes(name) === true)
+    .map(({name, trigger, publicBug}) => ({name, trigger, publicBug}));
+}
+
+/** Those that a finding with this name can have. The name has the client or proxy, and the place of a crash or a hang. */
+export const listedLike = (findingName: string, listed: readonly ListedCause[]): ListedCause[] =>
+  listed.filter(({name}) => withoutPackage(name) === findingName);
+
+/**
+ * The blame for a failure of this plan, if one of those causes has its package and its trigger. A cause of the plain
+ * client does not fit a plan with a package, which can have a bug of its own.
+ */
+export function listedBlame(plan: Plan, like: readonly ListedCause[]): Pick<Diagnosis, 'package'> | undefined {
+  const used = CLIENT_PACKAGES.find((name) => name === plan.through?.flags?.['package']);
+  const traits = traitsOf(plan);
+  const fits = ({name, trigger}: ListedCause): boolean =>
+    packageInName(name) === used && (trigger === undefined || traits.includes(trigger));
+  return like.some(fits) ? {...(used && {package: used})} : undefined;
+}
