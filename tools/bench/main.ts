@@ -18,7 +18,7 @@ import type {Figure} from './figure.ts';
 import {firstStageBenches} from './first-stage.ts';
 import {fleetBenches} from './fleet.ts';
 import {installedBenches} from './installed.ts';
-import {nightBenches} from './night.ts';
+import {type NightOptions, nightBenches} from './night.ts';
 import {phaseBenches} from './phases.ts';
 import {processBenches} from './processes.ts';
 import {raceBenches} from './race-detector.ts';
@@ -59,7 +59,8 @@ const HELP = `npm run tool -- bench [--only NAME] [--quick] [--json]
   processes        runs with and without the checks for leaks, hangs and limits, and without crowds; needs --binary PATH
   fleet            upgrade for 100 clusters of five kinds against those five, and again with the cache
   first-stage      the differential test and the costs; needs --binary PATH
-  night            a night of ten minutes on each of --binary PATH,PATH,..., with one state
+  night            the checked requests and the faults for each CPU second, in a night of --cpu SECONDS (1200) on each of
+                   --binary PATH,PATH,..., with one state. --against FOLDER makes the same nights with that etcdsim
   phases           where the CPU time of a run of search goes, on the model or on --binary PATH
   recover          needs --binary PATH
   served-sizes     long sessions of serve
@@ -94,6 +95,14 @@ const branchOptionsOf = (
   out: join(ROOT, 'etcdsim-out', 'bench-branches'),
 });
 
+const nightOptionsOf = ({against, cpu, id, quick}: ReturnType<typeof parsed>, binaries: string): NightOptions => ({
+  binaries: binaries.split(','),
+  against,
+  id,
+  seconds: parseCount(cpu ?? (quick ? '180' : '1200'), '--cpu', 60, 86_400),
+  out: join(ROOT, 'etcdsim-out', 'bench-night'),
+});
+
 async function figuresOf(values: ReturnType<typeof parsed>): Promise<Figure[]> {
   const {only, quick, node, against} = values;
   const needed = (option: 'binary' | 'releases' | 'against'): string => {
@@ -111,7 +120,7 @@ async function figuresOf(values: ReturnType<typeof parsed>): Promise<Figure[]> {
     driver: () => driverBenches(needed('binary'), quick),
     processes: () => processBenches(needed('binary'), quick),
     'first-stage': () => firstStageBenches(needed('binary')),
-    night: () => nightBenches(needed('binary').split(','), quick),
+    night: () => nightBenches(nightOptionsOf(values, needed('binary'))),
     phases: () => phaseBenches(values.binary, quick),
     fleet: () => fleetBenches(quick),
     recover: () => recoveryBenches(needed('binary')),

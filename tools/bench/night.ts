@@ -1,70 +1,99 @@
-// tools/bench/night.ts: how much of a night on a binary goes to new seeds and experiments, and how soon the first one begins.
+// tools/bench/night.ts: how much testing a night on a binary does for each CPU second, beside that of another version.
 import {spawn} from 'node:child_process';
 import {once} from 'node:events';
-import {existsSync, mkdtempSync, readFileSync, rmSync} from 'node:fs';
-import {tmpdir} from 'node:os';
+import {mkdirSync, readFileSync, rmSync} from 'node:fs';
 import {join, resolve} from 'node:path';
-import {createInterface} from 'node:readline';
+import {text} from 'node:stream/consumers';
 import {must} from '../../base/assert.ts';
-import {cpuTicksOf} from '../../base/host/process-usage.ts';
 import type {CampaignReport} from '../../reports/campaign/campaign-report.ts';
+import {keyOfLine, RESULTS_FILE, readLines} from '../../runs/output/result-line.ts';
+import {SEARCH} from '../../runs/spec.ts';
 import {ROOT} from '../source-files.ts';
-import {endedChildrenSeconds, secondsWithChildren, TICKS_PER_SECOND} from './cpu-ticks.ts';
+import {type CountedWork, WORK_FILE} from './counted-work.ts';
 import type {Figure} from './figure.ts';
 
-/** One night for each binary, with one state and the command of the template. Their logs go to standard error. */
-export async function nightBenches(binaries: readonly string[], isQuick: boolean): Promise<Figure[]> {
-  const cwd = mkdtempSync(join(tmpdir(), 'etcdsim-'));
-  const figures: Figure[] = [];
-  try {
-    for (const [at, binary] of binaries.entries())
-      figures.push(
-        ...(await night(`night ${at + 1}`, ['--binary', resolve(binary), '--time', isQuick ? '3m' : '10m'], cwd)),
-      );
-    return figures;
-  } finally {
-    rmSync(cwd, {recursive: true});
-  }
+export interface NightOptions {
+  /** One for each night. */
+  readonly binaries: readonly string[];
+  /** The folder of another version: a checkout, or an installed package. */
+  readonly against: string | undefined;
+  readonly seconds: number;
+  readonly id: string;
+  readonly out: string;
 }
 
-async function night(name: string, options: readonly string[], cwd: string): Promise<Figure[]> {
-  const words = ['campaign', 'all', ...options, '--state', '.etcdsim', '--fail-on', 'new', '--out', 'report', '--json'];
-  const before = endedChildrenSeconds();
-  const child = spawn(process.execPath, [join(ROOT, 'bin/etcdsim.js'), ...words], {
-    cwd,
-    stdio: ['ignore', 'pipe', 'pipe'],
+interface Night extends CountedWork {
+  readonly branches: number;
+  readonly causes: number;
+  readonly searchPercent: number;
+}
+
+const COUNTER = new URL('./count-work.ts', import.meta.url).href;
+
+async function contentsOf(out: string): Promise<{readonly branches: number; readonly searchSeconds: number}> {
+  const branches = new Set<number>();
+  let searchSeconds = 0;
+  for await (const {line} of readLines(join(out, RESULTS_FILE))) {
+    for (const id of line?.decisions ?? []) branches.add(id);
+    if (line !== undefined && keyOfLine(line).scenario === SEARCH) searchSeconds += line.seconds;
+  }
+  return {branches: branches.size, searchSeconds};
+}
+
+/** With the command of the template, on one thread. Its log goes to standard error. */
+async function night(program: string, cwd: string, binary: string, id: string, seconds: number): Promise<Night> {
+  const out = `report-${id}`;
+  const limits = ['--time', `${seconds}s`, '--jobs', '1', '--id', id];
+  const kept = ['--state', '.etcdsim', '--fail-on', 'regression', '--out', out, '--json'];
+  const words = [join(program, 'bin/etcdsim.js'), 'campaign', 'all', '--binary', binary, ...limits, ...kept];
+  const child = spawn(process.execPath, ['--import', COUNTER, ...words], {cwd, stdio: ['ignore', 'pipe', 'inherit']});
+  const [output] = await Promise.all([text(child.stdout), once(child, 'close')]);
+  const {causes}: CampaignReport = JSON.parse(must(output || undefined, 'the campaign has printed its report'));
+  const work: CountedWork = JSON.parse(readFileSync(join(cwd, WORK_FILE), 'utf8'));
+  const {branches, searchSeconds} = await contentsOf(join(cwd, out));
+  const seen = causes.filter(({isUnseen, status}) => isUnseen !== true && status !== 'resolved');
+  return {...work, branches, causes: seen.length, searchPercent: (100 * searchSeconds) / seconds};
+}
+
+const testingOf = ({requests, faults, cpuSeconds}: Night): number => (requests + faults) / cpuSeconds;
+
+function figuresOf(name: string, one: Night): Figure[] {
+  const more = (what: string, value: number, unit: string): Figure => ({
+    name: `${name}: ${what}`,
+    value,
+    unit,
+    better: 'higher',
   });
-  const pid = must(child.pid, 'the campaign has started');
-  const mainSeconds = (): number => cpuTicksOf(`${pid}/task/${pid}`, 'own') / TICKS_PER_SECOND;
-  const cpu = {start: 0, mainAtStart: 0, main: 0};
-  let output = '';
-  child.stdout.setEncoding('utf8').on('data', (text: string) => {
-    output += text;
-    if (existsSync(`/proc/${pid}`)) cpu.main = mainSeconds();
-  });
-  createInterface({input: child.stderr}).on('line', (line) => {
-    console.error(line);
-    // The first line with a time is that of the self-check, and the first seed follows it at once.
-    if (cpu.start === 0 && /^\d\d:\d\d /.test(line))
-      Object.assign(cpu, {start: secondsWithChildren(child), mainAtStart: mainSeconds()});
-  });
-  await once(child, 'close');
-  const {time, causes}: CampaignReport = JSON.parse(output);
-  console.error(readFileSync(join(cwd, 'report/summary.md'), 'utf8').split('\n')[0]);
-  for (const {status, name: cause} of causes) console.error(`  ${status} ${cause}`);
-  // A task has one thread, so its real time is about the most CPU time that it can have taken.
-  const {causes: finding = 0, replays = 0, explanations = 0} = must(time, 'a campaign reports its time').seconds;
-  const other = cpu.start + (cpu.main - cpu.mainAtStart) + finding + replays + explanations;
-  const percent = 100 * (1 - other / (endedChildrenSeconds() - before));
-  const openCount = causes.filter(({status}) => status === 'open').length;
   return [
-    {
-      name: `${name}, ${openCount} open: new seeds and experiments`,
-      value: percent,
-      unit: '% of CPU',
-      better: 'higher',
-      goal: 75,
-    },
-    {name: `${name}: until the first new seed`, value: cpu.start, unit: 'CPU s', better: 'lower', goal: 10},
+    more('requests and faults', testingOf(one), 'for each CPU s'),
+    more('faults alone', one.faults / one.cpuSeconds, 'for each CPU s'),
+    more('runs', one.runs, ''),
+    more('branches reached', one.branches, ''),
+    more('causes seen', one.causes, ''),
+    more('search', one.searchPercent, '% of the time'),
+    {name: `${name}: CPU time`, value: one.cpuSeconds, unit: 's', better: 'lower'},
+    {name: `${name}: peak memory`, value: one.peakBytes / 1e9, unit: 'GB', better: 'lower', goal: 1.5},
   ];
+}
+
+/** Each version has its own state. The nights of a pair run at the same time, so a machine that slows down hits both. */
+export async function nightBenches({binaries, against, seconds, id, out}: NightOptions): Promise<Figure[]> {
+  const versions = [ROOT, ...(against === undefined ? [] : [resolve(against)])].map((program, at) => ({
+    program,
+    cwd: join(out, at === 0 ? 'own' : 'other'),
+  }));
+  rmSync(out, {recursive: true, force: true});
+  for (const {cwd} of versions) mkdirSync(cwd, {recursive: true});
+  const figures: Figure[] = [];
+  for (const [at, binary] of binaries.entries()) {
+    const name = `night ${at + 1}`;
+    const nights = versions.map(({program, cwd}) => night(program, cwd, resolve(binary), `${id}-${at + 1}`, seconds));
+    const [own, other] = await Promise.all(nights);
+    if (own !== undefined) figures.push(...figuresOf(name, own));
+    if (own === undefined || other === undefined) continue;
+    const ratio = testingOf(own) / testingOf(other);
+    figures.push(...figuresOf(`${name}, other version`, other));
+    figures.push({name: `${name}: this version against the other`, value: ratio, unit: 'times', better: 'higher'});
+  }
+  return figures;
 }

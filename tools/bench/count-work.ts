@@ -1,0 +1,26 @@
+// tools/bench/count-work.ts: Node imports this before a campaign, and it counts what the threads report about their runs.
+// No file of a campaign has these sums, and this way also works with other versions of etcdsim.
+import {writeFileSync} from 'node:fs';
+import {isMainThread, type Worker} from 'node:worker_threads';
+import {cpuTicksOf, TICKS_PER_SECOND} from '../../base/host/process-usage.ts';
+import {type CountedWork, faultsThatActed, WORK_FILE} from './counted-work.ts';
+
+const work: CountedWork = {runs: 0, requests: 0, faults: 0, cpuSeconds: 0, peakBytes: 0};
+
+function count(worker: Worker): void {
+  worker.on('message', ({result}) => {
+    if (result?.operationCount === undefined) return;
+    work.runs++;
+    work.requests += result.operationCount;
+    work.faults += faultsThatActed(result);
+  });
+}
+
+function save(): void {
+  work.cpuSeconds = (cpuTicksOf('self', 'own') + cpuTicksOf('self', 'children')) / TICKS_PER_SECOND;
+  work.peakBytes = process.resourceUsage().maxRSS * 1_024;
+  writeFileSync(WORK_FILE, JSON.stringify(work));
+}
+
+// The processes that a campaign forks inherit this import.
+if (isMainThread && process.send === undefined) process.on('worker', count).on('exit', save);
