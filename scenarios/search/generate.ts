@@ -218,12 +218,11 @@ function write(
       scene.until(script.nowUs + partUs, (script.hasOperator ? SITUATIONS_MAX / 10 : SITUATIONS_MAX) / partCount);
     else for (let count = 0; count < SITUATION_COUNT / partCount; count++) scene.next();
   }
-  if (!frame.hasFixedLength) scene.finish();
   for (const swarm of later) {
     scene.turnTo(swarm);
     for (let count = 0; count < SITUATION_COUNT; count++) scene.next();
-    scene.finish();
   }
+  if (!frame.hasFixedLength) scene.finish();
   if (frame.hasFixedLength || !oneIn(random, frame.engine.program === 'model' ? 2 : 10)) return readyUs;
   script.lead(scene.member());
   writeEpisode(scene, quietTime(scene));

@@ -38,6 +38,8 @@ export class Sampler implements Scene {
   readonly electionUs: number;
   readonly targets: readonly Target[];
   private swarm: Swarm;
+  /** The situations of the stretches before this one. */
+  private readonly earlier: SituationName[] = [];
   /** Those that last, and those that come only once and are over. */
   private readonly excluded = new Set<SituationName>();
   /** What each situation that lasts admits, the outermost first. */
@@ -65,6 +67,7 @@ export class Sampler implements Scene {
 
   /** The next stretch begins. */
   turnTo(swarm: Swarm): void {
+    this.earlier.push(...this.swarm.situations);
     this.swarm = swarm;
   }
 
@@ -112,9 +115,9 @@ export class Sampler implements Scene {
     if (SITUATIONS[name].needs?.includes('peers') !== true || this.has('peers')) this.write(name, member);
   }
 
-  /** Writes the situations that come last. */
+  /** Writes the situations of all stretches that come last. */
   finish(): void {
-    for (const name of this.swarm.situations)
+    for (const name of new Set([...this.earlier, ...this.swarm.situations]))
       if (SITUATIONS[name].comesLast === true && this.allows(name)) this.write(name);
   }
 
