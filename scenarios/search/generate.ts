@@ -81,6 +81,7 @@ const SITUATION_COUNT = 7;
 /** In a long run, so that its plan stays within the limits of requests. Steps allow only a tenth of them. */
 const SITUATIONS_MAX = 400;
 const CRASHES: readonly DrawnFaultKind[] = ['kill', 'power-off', 'power-off-before-fsync'];
+const DRAWS_FOR_PEERS = 6;
 const USERS_PERCENT = 40;
 const TOPICS_OF_USERS: readonly TopicName[] = ['permissions', 'permissions', 'users', 'logins'];
 /** Of a lease that lasts for most of a run. */
@@ -130,6 +131,9 @@ function drawSituations(
   );
   return [...few(false, FEW.situations), ...few(true, FEW.procedures), ...last];
 }
+
+const usePeers = (situations: readonly SituationName[]): boolean =>
+  situations.some((name) => SITUATIONS[name].needs?.includes('peers'));
 
 /** Most bugs of recovery need a crash, so each run has one kind of it. */
 function drawFaults({faults}: Mix, fits: (kind: DrawnFaultKind) => boolean, random: Random): DrawnFaultKind[] {
@@ -246,7 +250,7 @@ export function generatePlan(base: Plan, mix: ListedMix, frame: Frame, random: R
   const order = mix.order?.filter((name) => hasUsers || SITUATIONS[name].needs?.includes('users') !== true);
   const situations = order ?? drawSituations(mix, frame, base.cluster.memberCount, hasUsers, streamOf('situations'));
   // One member costs a third of three.
-  const needsPeers = hasOperator || situations.some((name) => SITUATIONS[name].needs?.includes('peers'));
+  const needsPeers = hasOperator || usePeers(situations);
   const memberCount = needsPeers || frame.hasFixedSize || oneIn(random, 2) ? base.cluster.memberCount : 1;
   const fits = (kind: DrawnFaultKind): boolean =>
     canInject(kind) && (memberCount > 1 || FAULTS[kind].needsPeers !== true);
@@ -254,9 +258,13 @@ export function generatePlan(base: Plan, mix: ListedMix, frame: Frame, random: R
   const laterCount = order === undefined && !frame.hasFixedLength ? (frame.stretchCount ?? 1) - 1 : 0;
   const later = Array.from({length: laterCount}, (_, at): Stretch => {
     const own = random.stream(`stretch ${at + 2}`);
+    const draw = (attempt: number): SituationName[] =>
+      drawSituations(mix, frame, memberCount, hasUsers, own.stream(`situations ${attempt}`));
+    // A single member cannot have those with peers, so the runs that have peers make up for that.
+    const draws = Array.from({length: usePeers(situations) ? DRAWS_FOR_PEERS : 1}, (_, attempt) => draw(attempt));
     return {
       topics: drawTopics(own.stream('topics'), own),
-      situations: drawSituations(mix, frame, memberCount, hasUsers, own.stream('situations')),
+      situations: draws.find(usePeers) ?? draw(0),
       faults: drawFaults(mix, fits, own.stream('faults')),
     };
   });
