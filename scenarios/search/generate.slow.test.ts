@@ -1,6 +1,7 @@
 // What the generator draws. Nothing runs here.
 import {describe, expect, test} from 'vitest';
 import {Random} from '../../base/random.ts';
+import {isWrite} from '../../cluster/clients/requests/request-contents.ts';
 import {apiCallsOf} from '../../cluster/clients/requests/request-schema.ts';
 import {AWAITED_STATE_NAMES} from '../../cluster/evidence/awaited-states.ts';
 import {sharedCodec} from '../../cluster/protocol/generator/codec.ts';
@@ -185,4 +186,28 @@ test('no member is added while two of four voters are down', () => {
     return at < 0 ? [] : new Script({...plan, steps: script.steps.slice(0, at)}, 'all', script.random).up.length;
   });
   expect(new Set(quorums.flat())).toEqual(new Set([3, 4]));
+});
+
+describe('a run with three stretches', () => {
+  const long = Array.from({length: 60}, (_, seed) =>
+    planOf('search', {seed, overrides: overridesFor(BINARY), stretchCount: 3}),
+  );
+  const short = plans.slice(0, long.length);
+  const ratioOf = (countIn) => {
+    const sumOf = (all) => all.reduce((sum, plan) => sum + countIn(plan), 0);
+    return sumOf(long) / sumOf(short);
+  };
+
+  test('is a valid plan, with more faults, kinds of moves and writes', () => {
+    for (const plan of long) expect(parsePlan(plan, 'a plan')).toEqual(plan);
+    expect(ratioOf(({faults}) => faults.length)).toBeGreaterThan(2);
+    expect(ratioOf(({subset}) => subset.length)).toBeGreaterThan(1.7);
+    expect(ratioOf(({requests}) => apiCallsOf(requests).filter(isWrite).length)).toBeGreaterThan(3);
+  });
+
+  test('has as many members as the short run of its seed, and its situations with peers in each stretch', () => {
+    expect(long.map(({cluster}) => cluster.memberCount)).toEqual(short.map(({cluster}) => cluster.memberCount));
+    const withPeers = ({subset}) => subset.filter((name) => SITUATIONS[name]?.needs?.includes('peers')).length;
+    expect(ratioOf(withPeers)).toBeGreaterThan(2);
+  });
 });

@@ -5,85 +5,44 @@ import {must} from '../../base/assert.ts';
 import type {Random} from '../../base/random.ts';
 import {canHaveUsers} from '../../cluster/clients/traffic/users.ts';
 import {obstacleTo} from '../../cluster/control/faults/fault-needs.ts';
-import type {Fault} from '../../cluster/control/faults/fault-schema.ts';
 import {commonFeatures} from '../../cluster/protocol/generator/features.ts';
 import {type Engine, offers} from '../../history/engine.ts';
 import {isServed} from '../../server-core/etcdserverpb/served.ts';
 import {hasFlagNamed} from '../../server-core/release/flags.ts';
-import {isSince} from '../../server-core/release/release.ts';
 import {rollingSteps, swapSteps} from '../operations/paths.ts';
 import {restoreUnder} from '../operations/ways-back.ts';
 import {type Plan, releasesOf} from '../plan/plan-schema.ts';
-import {missingRestoreTool} from '../plan/setup-problem.ts';
 import {constrained} from './constraints.ts';
 import {withFlags} from './draw-flags.ts';
+import {canRestore, type Frame, type ListedMix, streamsOf} from './frame.ts';
 import {type Order, writeOrder} from './order.ts';
-import type {PlanPart, Redrawn} from './recipe.ts';
-import {type Mix, Sampler, type Swarm} from './sample.ts';
+import {Sampler, type Swarm} from './sample.ts';
 import {call, put} from './space/calls.ts';
 import {allowsUsers} from './space/client-packages.ts';
 import {configured, type Wishes} from './space/configuration.ts';
 import {withExamination} from './space/examination.ts';
 import {explore} from './space/explore.ts';
-import {type DrawnFaultKind, FAULTS} from './space/faults.ts';
 import {type IntermediaryScene, withIntermediary} from './space/intermediaries.ts';
 import {quietTime, shortLease} from './space/loads.ts';
 import {newFailpointsOf, withNewFailpoints} from './space/new-failpoints.ts';
-import {fewOf, oneIn, type Percents, subsetOf} from './space/odds.ts';
+import {oneIn} from './space/odds.ts';
 import {probes} from './space/probes.ts';
 import {PROCEDURES} from './space/procedures.ts';
 import {withRudeConnections} from './space/rudeness.ts';
-import type {Need} from './space/scene.ts';
 import {Script} from './space/script.ts';
-import {SITUATIONS, type SituationName} from './space/situations.ts';
+import {SITUATIONS} from './space/situations.ts';
 import {withSystem} from './space/systems.ts';
 import {isFault, named, sent, type Timed} from './space/targets.ts';
 import {withTlsForSome} from './space/tls.ts';
-import {callDrawer, setUpUsers, TOPICS, type TopicName} from './space/topics.ts';
+import {callDrawer, setUpUsers, TOPICS} from './space/topics.ts';
 import {sessions, writeEpisode} from './space/volleys.ts';
+import {drawStretches, type Stretch} from './stretches.ts';
 
-export interface ListedMix extends Mix {
-  readonly topics?: Percents<TopicName>;
-  /** Some runs on binaries go through etcd's client or a proxy. */
-  readonly hasIntermediaries?: boolean;
-  /** In place of drawn situations. It needs an operator. */
-  readonly order?: Order;
-  /** The percentage of runs with authentication. */
-  readonly usersPercent?: number;
-  /** Changes the drawn cluster and steady clients, before the situations are written. */
-  readonly adjust?: (plan: Plan) => Plan;
-}
-
-/** What is decided before the tables are. */
-export interface Frame extends Pick<Wishes, 'releases' | 'hasOperator'>, Pick<IntermediaryScene, 'through'> {
-  readonly engine: Engine;
-  /** An older release that only stores the first users, leases and keys. */
-  readonly origin: string | undefined;
-  /** The user has given it. Otherwise a run has a fixed number of situations. */
-  readonly hasFixedLength: boolean;
-  readonly hasFixedSize: boolean;
-  readonly redrawn?: Redrawn | undefined;
-  /** How often the run draws from the tables. It has one start and one end. Default: 1. */
-  readonly stretchCount?: number | undefined;
-}
-
-/** What one stretch of a run has drawn. */
-interface Stretch {
-  readonly topics: readonly TopicName[];
-  readonly situations: readonly SituationName[];
-  readonly faults: readonly DrawnFaultKind[];
-}
-
-/** Of one run, from each table. */
-const FEW = {topics: 3, faults: 2, situations: 3, procedures: 2} as const;
 /** Requests and starts are what a run costs, and not its virtual time. */
 const SITUATION_COUNT = 7;
 /** In a long run, so that its plan stays within the limits of requests. Steps allow only a tenth of them. */
 const SITUATIONS_MAX = 400;
-const CRASHES: readonly DrawnFaultKind[] = ['kill', 'power-off', 'power-off-before-fsync'];
-const DRAWS_FOR_PEERS = 6;
 const USERS_PERCENT = 40;
-const TOPICS_OF_USERS: readonly TopicName[] = ['permissions', 'permissions', 'users', 'logins'];
 /** Of a lease that lasts for most of a run. */
 const RENEWAL_COUNT = 14;
 /** Until the users exist. */
@@ -93,54 +52,6 @@ const SET_UP_US = 150_000;
 const canLogIn = ({exemptions}: Plan, {releases, engine}: Frame): boolean =>
   (exemptions === false || canHaveUsers(releases)) &&
   (engine.program === 'model' || releases.every((release) => hasFlagNamed(release, 'bcrypt-cost')));
-
-function canRestore({releases, engine}: Frame): boolean {
-  if (engine.program === 'model' || engine.clock === 'real') return engine.program === 'model';
-  return releases.every(
-    (release) =>
-      engine.binaries[release]?.flags !== undefined &&
-      missingRestoreTool(release, engine.binaries[release]) === undefined,
-  );
-}
-
-function drawSituations(
-  mix: Mix,
-  frame: Frame,
-  memberCount: number,
-  hasUsers: boolean,
-  random: Random,
-): SituationName[] {
-  const isMet: Partial<Record<Need, boolean>> = {
-    peers: memberCount >= 3,
-    users: hasUsers,
-    binary: offers(frame.engine, 'functions'),
-    operator: frame.hasOperator,
-    downgrades: frame.releases.some((release) => isSince(release, '3.6.0')),
-    'restore tool': frame.hasOperator && canRestore(frame),
-  };
-  const isPossible = (name: SituationName): boolean =>
-    (SITUATIONS[name].needs ?? []).every((need) => isMet[need] !== false);
-  const few = (areProcedures: boolean, count: number): SituationName[] =>
-    fewOf(count, SITUATIONS, random, mix.situations, (name) => {
-      const {needs = [], comesLast = false} = SITUATIONS[name];
-      return !comesLast && needs.includes('operator') === areProcedures && isPossible(name);
-    });
-  // These come once, after all others, so they take the place of none.
-  const last = subsetOf(SITUATIONS, random.stream('last'), mix.situations).filter(
-    (name) => SITUATIONS[name].comesLast === true && isPossible(name),
-  );
-  return [...few(false, FEW.situations), ...few(true, FEW.procedures), ...last];
-}
-
-const usePeers = (situations: readonly SituationName[]): boolean =>
-  situations.some((name) => SITUATIONS[name].needs?.includes('peers'));
-
-/** Most bugs of recovery need a crash, so each run has one kind of it. */
-function drawFaults({faults}: Mix, fits: (kind: DrawnFaultKind) => boolean, random: Random): DrawnFaultKind[] {
-  const few = (areCrashes: boolean, count: number): DrawnFaultKind[] =>
-    fewOf(count, FAULTS, random, faults, (kind) => fits(kind) && CRASHES.includes(kind) === areCrashes);
-  return [...few(true, 1), ...few(false, random.between(1, FEW.faults))];
-}
 
 /** Members of two releases meet the situations of the run before the last one is upgraded. */
 function upgrade(scene: Sampler, release: string): void {
@@ -235,39 +146,14 @@ function write(
 
 /** `base` has the members, the length, and the steps of the cluster's history. */
 export function generatePlan(base: Plan, mix: ListedMix, frame: Frame, random: Random): Plan {
-  const {releases, engine, hasOperator, redrawn} = frame;
-  const streamOf = (part: PlanPart, name: string = part): Random => random.stream(`${name}${redrawn?.[part] ?? ''}`);
+  const {releases, engine, hasOperator} = frame;
+  const streamOf = streamsOf(frame, random);
   const hasUsers =
     random.below(100) < (mix.usersPercent ?? USERS_PERCENT) &&
     canLogIn(base, frame) &&
     allowsUsers(frame.through?.package);
-  const canInject = (kind: Fault['kind']): boolean => obstacleTo({kind}, engine) === undefined;
-  const drawTopics = (own: Random, ofUsers: Random): TopicName[] => [
-    ...fewOf(FEW.topics, TOPICS, own, mix.topics),
-    ...(hasUsers ? [ofUsers.pick(TOPICS_OF_USERS)] : []),
-  ];
-  const topics = drawTopics(streamOf('topics'), random);
   const order = mix.order?.filter((name) => hasUsers || SITUATIONS[name].needs?.includes('users') !== true);
-  const situations = order ?? drawSituations(mix, frame, base.cluster.memberCount, hasUsers, streamOf('situations'));
-  // One member costs a third of three.
-  const needsPeers = hasOperator || usePeers(situations);
-  const memberCount = needsPeers || frame.hasFixedSize || oneIn(random, 2) ? base.cluster.memberCount : 1;
-  const fits = (kind: DrawnFaultKind): boolean =>
-    canInject(kind) && (memberCount > 1 || FAULTS[kind].needsPeers !== true);
-  const first: Stretch = {topics, situations, faults: drawFaults(mix, fits, streamOf('faults'))};
-  const laterCount = order === undefined && !frame.hasFixedLength ? (frame.stretchCount ?? 1) - 1 : 0;
-  const later = Array.from({length: laterCount}, (_, at): Stretch => {
-    const own = random.stream(`stretch ${at + 2}`);
-    const draw = (attempt: number): SituationName[] =>
-      drawSituations(mix, frame, memberCount, hasUsers, own.stream(`situations ${attempt}`));
-    // A single member cannot have those with peers, so the runs that have peers make up for that.
-    const draws = Array.from({length: usePeers(situations) ? DRAWS_FOR_PEERS : 1}, (_, attempt) => draw(attempt));
-    return {
-      topics: drawTopics(own.stream('topics'), own),
-      situations: draws.find(usePeers) ?? draw(0),
-      faults: drawFaults(mix, fits, own.stream('faults')),
-    };
-  });
+  const {first, later, memberCount} = drawStretches(base, {...mix, order}, frame, hasUsers, random);
   const entries = [first, ...later].flatMap((one) => [
     ...one.topics.map((name) => TOPICS[name]),
     ...one.situations.map((name) => SITUATIONS[name]),

@@ -14,7 +14,8 @@ import {checkDowngradePath, checkOneHop, checkUpgradePath} from '../operations/p
 import {initialNames, type Plan} from '../plan/plan-schema.ts';
 import {type DrawChoice, type Scenario, scenario} from '../scenario.ts';
 import {between, type Named, planArbitrary, withinMemory} from './draw.ts';
-import {type Frame, generatePlan, type ListedMix} from './generate.ts';
+import type {Frame, ListedMix} from './frame.ts';
+import {generatePlan} from './generate.ts';
 import type {Mix} from './sample.ts';
 import {steadyFaults} from './steady-faults.ts';
 
