@@ -103,3 +103,16 @@ test('every third run of the search lowers a limit of the change', () => {
   const lowered = [1, 2, 3, 4, 5, 6].map((seed) => planOf('search', jobs.jobOf(searchOf(seed))).cluster.loweredLimits);
   expect(lowered.map((one) => one?.['wal:1048576'] <= 16_384)).toEqual([false, true, false, false, true, false]);
 });
+
+test('three of four runs of a night have several stretches, but not those about its change', () => {
+  const night = {overrides: ON_BINARY, seeds: {first: 1}, past: {}, limits: {takesTurns: true}};
+  const countsIn = (spec, first) => {
+    const jobs = new CampaignJobs(fakeSpec(spec), {});
+    return [0, 1, 2, 3].map((at) => jobs.jobOf(searchOf(first + at)).recipe.stretchCount ?? 1);
+  };
+  const changed = {...night, baseline: {changed: []}};
+  expect([countsIn(night, 1), countsIn(changed, 101)]).toEqual(Array(2).fill([1, 3, 3, 3]));
+  expect([countsIn(changed, 1), countsIn({...night, limits: {}}, 1)]).toEqual(Array(2).fill([1, 1, 1, 1]));
+  const job = new CampaignJobs(fakeSpec(night), {}).jobOf(searchOf(2));
+  expect(planOf('search', job)).toEqual(planOf('search', {seed: 2, overrides: ON_BINARY, stretchCount: 3}));
+});

@@ -3,7 +3,7 @@ import {expect, test} from 'vitest';
 import {secondsToExplain} from '../causes/turns.ts';
 import {shareOf, turnsBesideWorkers, turnsOf} from './policy.ts';
 
-function night(limitSeconds, replayCount, rivalCount) {
+function night(limitSeconds, replayCount, rivalCount, isUnchanged = false) {
   const promised = {causes: 0, comparisons: 0, replays: 0, explanations: 0, runs: 0};
   const left = {replays: replayCount, explanations: rivalCount};
   const order = [];
@@ -15,6 +15,7 @@ function night(limitSeconds, replayCount, rivalCount) {
       runSeconds: promised.runs,
       promised,
       longCount: 0,
+      isUnchanged,
     });
     const [kind, seconds] = [
       ['replays', left.replays && turns.replaySeconds / left.replays],
@@ -64,6 +65,14 @@ test('a source that has found causes gets more of the next nights', () => {
   expect(shares()).toEqual([72, 3]);
   expect(shares({finds: {search: 3}}, {finds: {swarm: 1}})).toEqual([65, 10]);
   expect(shares({finds: {swarm: 1}}, ...Array(14).fill({}))).toEqual([72, 3]);
+});
+
+test('on an unchanged build, the search keeps three quarters of the time, wherever the causes were found', () => {
+  const spec = {...NIGHT, past: {change: 'none'}};
+  const sources = ['search', 'audits', 'scenarios', 'cases', 'experiments'];
+  const shares = sources.map((source) => shareOf(source, spec, [{finds: {swarm: 1}}])(0));
+  const ofRuns = shares[0] / shares.reduce((sum, share) => sum + share);
+  expect((ofRuns * night(7200, 20, 20, true).promised.runs) / 7200).toBeGreaterThan(0.75);
 });
 
 test('after a change, a night has the shares of a review for five minutes', () => {

@@ -52,6 +52,10 @@ test('a short campaign, and one without a time limit, has no such step', () => {
   expect(limits.map((limit) => secondsForReproductions(limit, 100))).toEqual([0, 150, 900, 1_800, 0]);
 });
 
+test('on an unchanged build, the step takes at most a tenth', () => {
+  expect(secondsForReproductions(1_200, 100, true)).toBe(120);
+});
+
 test('the step takes only the time that its causes need', () => {
   expect([0, 2].map((dueCount) => secondsForReproductions(3_600, dueCount))).toEqual([0, 120]);
 });

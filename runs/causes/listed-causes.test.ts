@@ -1,0 +1,54 @@
+import {expect, test} from 'vitest';
+import {planOf} from '../../scenarios/run-scenario.ts';
+import {AcceptedFailures} from '../results/accepted-failures.ts';
+import {attributeAll, fakeLines, fakeSpec, STALE} from '../testing/fake-shards.ts';
+import {CampaignCauses} from './campaign-causes.ts';
+import {listedBlame} from './listed-causes.ts';
+
+const OF_CLIENT = {name: 'stale-read-clientv3'};
+const OF_CACHE = {name: 'stale-read-clientv3.in-cache'};
+
+function causesOf(change, listed, finding) {
+  const spec = fakeSpec({
+    id: 'tonight',
+    past: {change, build: {sha256: 'ab'.repeat(32), version: '3.4.20'}, earlier: []},
+  });
+  const seen = Object.fromEntries(listed.filter(({isResolved}) => !isResolved).map(({name}) => [name, 1]));
+  const state = {
+    causes: listed.map((one) => ({...one, formerNames: [], trials: []})),
+    builds: [],
+    nights: [{id: 'last', causes: seen, resolved: []}],
+  };
+  const causes = new CampaignCauses({out: 'out', spec, program: 'etcdsim', state, accepted: new AcceptedFailures()});
+  for (const line of fakeLines(spec, (seed) => (seed === 1 ? finding : undefined))) causes.add(line);
+  return causes;
+}
+
+test.each([
+  ['none', [OF_CACHE]],
+  ['located', []],
+  ['unknown', []],
+])('with the change "%s", the experiment of a failure knows %j', (change, wanted) => {
+  const listed = [OF_CACHE, {...OF_CLIENT, isResolved: true}, {name: 'stale-read'}, {name: 'stale-read-grpc-proxy'}];
+  expect(causesOf(change, listed, {...STALE, program: 'clientv3'}).take(60).listed).toEqual(wanted);
+});
+
+test.each([
+  ['none', '22418'],
+  ['located', undefined],
+])('with the change "%s", a listed cause has the number %s before any run', (change, wanted) => {
+  const causes = causesOf(change, [{name: 'stale-read', publicBug: '22418'}], STALE);
+  attributeAll(causes, {cure: undefined, certainty: 'unknown'});
+  expect(causes.found.causes.map(({publicBug}) => publicBug)).toEqual([wanted]);
+});
+
+test('a listed cause names only a run with its package and its trigger', () => {
+  const drawn = {...planOf('healthy', {seed: 1}), faults: [{kind: 'kill'}]};
+  const through = (flags) => ({...drawn, through: {program: 'clientv3', flags}});
+  const [plain, cached] = [through({}), through({package: 'cache'})];
+  expect(listedBlame(plain, [OF_CLIENT])).toEqual({});
+  expect(listedBlame(cached, [OF_CLIENT, {...OF_CACHE, trigger: 'kill'}])).toEqual({package: 'cache'});
+  expect(listedBlame(cached, [OF_CLIENT])).toBeUndefined();
+  expect(listedBlame(plain, [OF_CACHE])).toBeUndefined();
+  expect(listedBlame(cached, [{...OF_CACHE, trigger: 'partition'}])).toBeUndefined();
+});
