@@ -3,6 +3,7 @@ import {expect, test} from 'vitest';
 import type {KvStep, Operation, StepResponse} from '../../history/operation.ts';
 import type {WatchLog} from '../../history/watch-log.ts';
 import {withoutOverwritten} from './changed-twice.ts';
+import {checkAlone} from './event-content.ts';
 
 const put: KvStep = {kind: 'put', key: 'a', value: '1'};
 const deletion = (key: string): KvStep => ({kind: 'delete-range', key, end: '\0'});
@@ -43,4 +44,18 @@ test('the last change of a key in a transaction is judged', () => {
 test('all events are judged if the deletion is of other keys, or in the other branch', () => {
   expect(judged([put, deletion('b')])).toEqual(['put 5', 'delete 5', 'delete 6']);
   expect(judged([put], [deletion('a')])).toEqual(['put 5', 'delete 5', 'delete 6']);
+});
+
+const deleted = (modRevision) => ({type: 'delete', key: 'a', value: '', modRevision, createRevision: 0, version: 0});
+const created = (modRevision) => ({...deleted(modRevision), type: 'put', createRevision: modRevision, version: 1});
+
+test.each([
+  ['created and deleted', [deleted(4), created(5), deleted(5)], []],
+  ['deleted and created', [created(4), deleted(5), created(5)], []],
+  ['only deleted', [deleted(4), deleted(5)], ['put-skipped']],
+  ['only created', [created(4), created(5)], ['deletion-skipped']],
+])('a key that is %s in one revision, after an earlier event', (_, events, rules) => {
+  const given = {request: {key: 'a'}, entries: [{kind: 'events', atUs: 3, revision: 5, events}]};
+  const [watch] = withoutOverwritten([given], []);
+  expect([...checkAlone({watch, answers: watch.entries}, new Map())].map(({rule}) => rule)).toEqual(rules);
 });

@@ -8,6 +8,9 @@ import {stepsMade} from '../models/steps-made.ts';
 
 type Overwritten = Pick<WatchLogEvent, 'type' | 'key'>;
 
+/** An event before which its key had another one in the same revision, so it need not fit the event before that. */
+export const followsOverwritten = (event: WatchLogEvent): boolean => 'isSecondChange' in event;
+
 /** The watches without the events that a later step of the same transaction has overwritten. */
 export function withoutOverwritten(
   watches: readonly WatchLog[],
@@ -24,12 +27,15 @@ export function withoutOverwritten(
     else byRevision.delete(outcome.response.revision);
   }
   if (byRevision.size === 0) return watches;
-  const isLast = ({type, key, modRevision}: WatchLogEvent) =>
-    byRevision.get(modRevision)?.some((other) => other.type === type && other.key === key) !== true;
+  const lastOf = (event: WatchLogEvent): (WatchLogEvent & {readonly isSecondChange?: true})[] => {
+    const overwritten = byRevision.get(event.modRevision)?.filter(({key}) => key === event.key) ?? [];
+    if (overwritten.length === 0) return [event];
+    return overwritten.some(({type}) => type === event.type) ? [] : [{...event, isSecondChange: true}];
+  };
   return watches.map((watch) => ({
     ...watch,
     entries: watch.entries.map((entry) =>
-      entry.kind === 'events' ? {...entry, events: entry.events.filter(isLast)} : entry,
+      entry.kind === 'events' ? {...entry, events: entry.events.flatMap(lastOf)} : entry,
     ),
   }));
 }

@@ -1,10 +1,12 @@
 // checkers/watch/event-content.ts: does an event say what was written: content, is-create, prev-kv, agreement.
 // Events are compared with the writes where those are known. Otherwise they are compared with what other watches received for the same
 // event, and with the previous event of the same key, since a watch without filters must not miss any event in between.
+
 import type {Compaction} from '../../history/run-record.ts';
 import type {WatchLog, WatchLogEvent} from '../../history/watch-log.ts';
 import {equalPairs} from '../models/etcd-kv.ts';
 import type {WatchAttempt} from './attempts.ts';
+import {followsOverwritten} from './changed-twice.ts';
 import type {Knowledge, KnownEvent, KnownEvents} from './known-events.ts';
 import type {WatchViolation} from './violation.ts';
 
@@ -114,7 +116,7 @@ export function* checkAlone(attempt: WatchAttempt, last: Map<string, WatchLogEve
       const before = last.get(event.key);
       if (before !== undefined && before.modRevision >= event.modRevision) continue;
       last.set(event.key, event);
-      if (before === undefined || fault !== undefined) continue;
+      if (before === undefined || fault !== undefined || followsOverwritten(event)) continue;
       const gap = successionFault(before, event) ?? prevSuccessionFault(before, event);
       if (gap !== undefined) yield toViolation(attempt, atUs, event, gap);
     }
