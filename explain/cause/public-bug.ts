@@ -35,6 +35,8 @@ export function showsPublicBug(id: string, finding: Identity): boolean {
 
 /** By bug and build. A cause is asked about for its entry, its first page and its explanation. */
 const remembered = new Map<string, readonly string[]>();
+/** The same by bug and failed run. */
+const triggered = new Map<string, boolean>();
 
 /** Of a bug that has one for binaries. */
 export function publicPlanOf(id: string): Plan {
@@ -74,7 +76,9 @@ function hasTriggersOf(id: string, record: RunRecord | undefined): boolean {
   if (triggers === undefined) return true;
   if (record === undefined || isCasePlan(record.plan)) return false;
   const run = failedRunIn(record, parseRecordedPlan(record.plan, 'the record'));
-  return run !== undefined && needsTriggers(run, triggers);
+  if (run === undefined) return false;
+  const key = JSON.stringify([id, record.digest, exactSymptomOf(run.finding)]);
+  return triggered.getOrInsertComputed(key, () => needsTriggers(run, triggers));
 }
 
 /** `finding`: with the program that is to blame. Undefined: no plan fails like it, or the run has no binaries. */

@@ -9,7 +9,7 @@ import {apiCallsOf, isApiCall, type PlannedCall} from '../../cluster/clients/req
 import {passesOtherwise} from '../../history/counted-findings.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import {runExperiment} from '../repeat/experiments.ts';
-import {type FailedRun, findingLike} from './failure.ts';
+import {type FailedRun, findingLike, lastPhaseOfPass} from './failure.ts';
 
 export type Trigger =
   | {readonly fault: string}
@@ -100,11 +100,12 @@ export function withoutTrigger(plan: Plan, trigger: Trigger): Plan {
 
 export function needsTriggers(run: FailedRun, triggers: readonly Trigger[]): boolean {
   if (!hasTriggers(run.plan, triggers)) return false;
+  const lastPhase = lastPhaseOfPass(run);
   // Another failure can end a run before this one would show, which is no pass.
   const passesWithout = (trigger: Trigger): boolean => {
-    const {record} = runExperiment({...run, plan: withoutTrigger(run.plan, trigger)});
+    const {record} = runExperiment({...run, plan: withoutTrigger(run.plan, trigger), lastPhase});
     return passesOtherwise(record) && findingLike(run.finding, record) === undefined;
   };
   if (!triggers.every(passesWithout)) return false;
-  return findingLike(run.finding, runExperiment({...run, seed: run.seed + 1}).record) !== undefined;
+  return findingLike(run.finding, runExperiment({...run, seed: run.seed + 1, lastPhase}).record) !== undefined;
 }

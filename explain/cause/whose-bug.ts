@@ -9,8 +9,8 @@ import type {RunRecord} from '../../history/run-record.ts';
 import {CLIENT_PACKAGES} from '../../history/through.ts';
 import {withoutClientPackage, withoutThrough} from '../../scenarios/plan/without-through.ts';
 import {type Budget, costOf, spend} from '../repeat/budget.ts';
-import {runExperiment} from '../repeat/experiments.ts';
-import {type Diagnosis, type FailedRun, findingLike} from './failure.ts';
+import {type Experiment, runExperiment} from '../repeat/experiments.ts';
+import {type Diagnosis, type FailedRun, findingLike, lastPhaseOfPass} from './failure.ts';
 
 /** Without the process, the timing is another, so a race in a member needs further seeds. */
 const SEED_COUNT = 3;
@@ -19,8 +19,20 @@ const SEED_COUNT_OF_PROXY = 1;
 
 const seedCountFor = ({program}: Finding): number => (program === 'grpc-proxy' ? SEED_COUNT_OF_PROXY : SEED_COUNT);
 
-/** One run through a proxy often has several findings, and each of them needs the same first experiment. */
-let lastFirst: {readonly ofDigest: string; readonly record: RunRecord} | undefined;
+/** One run through a client or proxy often has several findings, and each of them needs the same experiments. */
+let last = {ofDigest: '', records: new Map<string, RunRecord>()};
+
+/** `name` stands for the changes. The experiment ends with the phase that has shown the failure. */
+function recordWith(run: FailedRun, name: string, changes: Partial<Experiment>): RunRecord {
+  if (last.ofDigest !== run.record.digest) last = {ofDigest: run.record.digest, records: new Map()};
+  const experiment = {engine: run.engine, plan: run.plan, seed: run.seed, plant: run.plant, ...changes};
+  const lastPhase = lastPhaseOfPass(run);
+  const key = JSON.stringify([name, experiment.seed, experiment.engine.only, lastPhase]);
+  const saved = last.records.get(key);
+  // No answer may depend on what this thread has done before.
+  if (saved !== undefined) spend(costOf(saved));
+  return last.records.getOrInsertComputed(key, () => runExperiment({...experiment, lastPhase}).record);
+}
 
 function requestsIn({operations, watches = []}: RunRecord, finding: Finding): unknown[] {
   const named = operations.filter(({id}) => finding.operations?.includes(id));
@@ -47,19 +59,15 @@ export function failureOfMember(
   const {only: _, ...engine} = run.engine;
   const plan = withoutThrough(run.plan);
   for (let at = 0; at < seedCount && (at === 0 || !budget.isSpent); at++) {
-    const saved = at === 0 && lastFirst?.ofDigest === run.record.digest ? lastFirst.record : undefined;
-    // No answer may depend on what this thread has done before.
-    if (saved !== undefined) spend(costOf(saved));
-    const record = saved ?? runExperiment({engine, plan, seed: seed + at, plant}).record;
-    if (at === 0) lastFirst = {ofDigest: run.record.digest, record};
+    const record = recordWith(run, 'direct', {engine, plan, seed: seed + at});
     const finding = record.findings.find((one) => isSameWithout(run, record, one));
     if (finding !== undefined) return {engine, plan, seed: record.seed, plant, record, finding};
   }
   return undefined;
 }
 
-const failsWith = (run: FailedRun, changes: Partial<Pick<FailedRun, 'plan' | 'seed'>>): boolean =>
-  findingLike(run.finding, runExperiment({...run, ...changes}).record) !== undefined;
+const failsWith = (run: FailedRun, name: string, changes: Partial<Experiment>): boolean =>
+  findingLike(run.finding, recordWith(run, name, changes)) !== undefined;
 
 export function whoseBug(run: FailedRun, budget: Budget): Pick<Diagnosis, 'isOfMember' | 'memberFinding' | 'package'> {
   const {finding, plan, seed} = run;
@@ -69,7 +77,9 @@ export function whoseBug(run: FailedRun, budget: Budget): Pick<Diagnosis, 'isOfM
   if (direct !== undefined) return {isOfMember: true, memberFinding: identityOf(direct.finding)};
   // The gateway only copies bytes. Runs that pass without it prove nothing if other seeds also pass with it.
   if (finding.program === 'gateway')
-    return [1, 2].some((at) => failsWith(run, {seed: seed + at})) ? {} : {isOfMember: true};
+    return [1, 2].some((at) => failsWith(run, 'same plan', {seed: seed + at})) ? {} : {isOfMember: true};
   const used = CLIENT_PACKAGES.find((name) => name === plan.through?.flags?.['package']);
-  return used === undefined || failsWith(run, {plan: withoutClientPackage(plan)}) ? {} : {package: used};
+  return used === undefined || failsWith(run, 'plain client', {plan: withoutClientPackage(plan)})
+    ? {}
+    : {package: used};
 }

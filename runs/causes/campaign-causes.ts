@@ -342,6 +342,12 @@ export class CampaignCauses {
     return isFinal(comparison) && (comparison?.verdict !== 'old' || failOn === 'any');
   }
 
+  /** Only in a night, whose runs depend on its timing anyway. Elsewhere, no name may depend on the order of the answers. */
+  private get blamedTonight(): ListedCause[] {
+    if (this.options.spec.limits.takesTurns !== true) return [];
+    return [...this.causes.values()].flatMap(({name, diagnosis}) => (diagnosis === undefined ? [] : [{name}]));
+  }
+
   /** `isOnlyNew`: only runs with a finding that no cause has yet. They come first anyway: they may have a new cause. */
   private nextAttribution(isOnlyNew: boolean): [CauseTask, KeptRun] | undefined {
     const hasCause = ({name}: Group) => [...this.causes.values()].some((one) => findingNamesOf(one).includes(name));
@@ -354,7 +360,7 @@ export class CampaignCauses {
       this.tried.add(run);
       const accepted = this.options.accepted.fixes;
       const changes = laterChangesFor(run, this.causes.values(), this.options.state);
-      const listed = listedLike(run.findingName, this.listed);
+      const listed = listedLike(run.findingName, [...this.listed, ...this.blamedTonight]);
       return [{kind: 'attribute', run: source, changes, accepted, listed}, run];
     }
     return undefined;

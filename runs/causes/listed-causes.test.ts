@@ -1,6 +1,7 @@
 import {expect, test} from 'vitest';
 import {planOf} from '../../scenarios/run-scenario.ts';
 import {AcceptedFailures} from '../results/accepted-failures.ts';
+import {NO_STATE} from '../state/state.ts';
 import {attributeAll, fakeLines, fakeSpec, STALE} from '../testing/fake-shards.ts';
 import {CampaignCauses} from './campaign-causes.ts';
 import {listedBlame} from './listed-causes.ts';
@@ -40,6 +41,25 @@ test.each([
   const causes = causesOf(change, [{name: 'stale-read', publicBug: '22418'}], STALE);
   attributeAll(causes, {cure: undefined, certainty: 'unknown'});
   expect(causes.found.causes.map(({publicBug}) => publicBug)).toEqual([wanted]);
+});
+
+test.each([
+  [true, [OF_CACHE]],
+  [false, []],
+])('with takesTurns %s, the second failure of a package knows %j', (takesTurns, wanted) => {
+  const spec = fakeSpec({limits: {takesTurns}});
+  const causes = new CampaignCauses({
+    out: 'out',
+    spec,
+    program: 'etcdsim',
+    state: NO_STATE,
+    accepted: new AcceptedFailures(),
+  });
+  const [first, second] = fakeLines(spec, () => ({...STALE, program: 'clientv3'}));
+  causes.add(first);
+  attributeAll(causes, {cure: undefined, certainty: 'unknown', package: 'cache'});
+  causes.add(second);
+  expect(causes.take(60, {explains: false}).listed).toEqual(wanted);
 });
 
 test('a listed cause names only a run with its package and its trigger', () => {

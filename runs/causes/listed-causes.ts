@@ -1,4 +1,4 @@
-// runs/causes/listed-causes.ts: what the last nights have found out about the causes of a build, for a night on that same build.
+// runs/causes/listed-causes.ts: what is known about the causes of tonight's build, and so needs no further run.
 // Guarantee: with any other build, nothing is taken over, because a change can bring a new bug with an old symptom.
 
 import type {Diagnosis} from '../../explain/cause/failure.ts';

@@ -1,7 +1,7 @@
 // scenarios/plan/other-system.ts: judges a run on one of the systems of history/systems.ts.
 // Guarantee: a finding names the system only if the same plan and seed lack that failure on the usual one.
+import {RAFT_CHECKS} from '../../history/findings/checks/raft.ts';
 import type {Finding} from '../../history/findings/finding.ts';
-import {isIndependent} from '../../history/findings/independent.ts';
 import {isAlike} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {SYSTEMS, type System} from '../../history/systems.ts';
@@ -17,13 +17,15 @@ const MARKS: Partial<Readonly<Record<System, readonly string[]>>> = {
   'failing-close': ['disk: EIO on close'],
 };
 
+/** These checks ask what a power cut would leave, also if none comes. */
+const looksAtDisk = ({check}: Finding): boolean => check in RAFT_CHECKS || check === 'durability';
+
 /** `run`: runs another plan with the seed of the record. */
 export function withNeededSystem(record: RunRecord, plan: Plan, run: (usual: Plan) => RunRecord): RunRecord {
   const {system, ...world} = plan.world;
   if (system === undefined) return record;
   const hasActed = MARKS[system]?.some((mark) => mark in record.statistics.marks) ?? true;
-  // The rules of raft look at what a power cut would leave, also if none comes.
-  const mayNeed = (one: Finding): boolean => one.kind === 'violation' && (hasActed || !isIndependent(one));
+  const mayNeed = (one: Finding): boolean => one.kind === 'violation' && (hasActed || looksAtDisk(one));
   if (!record.findings.some(mayNeed)) return record;
   const usual = run({...plan, world}).findings;
   const judged = (one: Finding): Finding =>
