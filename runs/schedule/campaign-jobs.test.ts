@@ -104,13 +104,13 @@ test('every third run of the search lowers a limit of the change', () => {
   expect(lowered.map((one) => one?.['wal:1048576'] <= 16_384)).toEqual([false, true, false, false, true, false]);
 });
 
-test('three of four runs of a night have several stretches, but not those about its change', () => {
-  const night = {overrides: ON_BINARY, seeds: {first: 1}, past: {}, limits: {takesTurns: true}};
+test('three of four runs of a night have several stretches, but not the first ones on a new build', () => {
+  const night = {overrides: ON_BINARY, seeds: {first: 1}, past: {change: 'none'}, limits: {takesTurns: true}};
   const countsIn = (spec, first) => {
     const jobs = new CampaignJobs(fakeSpec(spec), {});
     return [0, 1, 2, 3].map((at) => jobs.jobOf(searchOf(first + at)).recipe.stretchCount ?? 1);
   };
-  const changed = {...night, baseline: {changed: []}};
+  const changed = {...night, past: {change: 'unknown'}};
   expect([countsIn(night, 1), countsIn(changed, 101)]).toEqual(Array(2).fill([1, 3, 3, 3]));
   expect([countsIn(changed, 1), countsIn({...night, limits: {}}, 1)]).toEqual(Array(2).fill([1, 1, 1, 1]));
   const job = new CampaignJobs(fakeSpec(night), {}).jobOf(searchOf(2));

@@ -23,7 +23,7 @@ import {isBeginning, jobOf, type LocalFiles} from '../local-files.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import {folderOfRun} from '../output/result-store.ts';
 import {buildWithDecisions} from '../results/branches.ts';
-import {type CampaignSpec, type RunKey, SEARCH} from '../spec.ts';
+import {type CampaignSpec, isUnchanged, type RunKey, SEARCH} from '../spec.ts';
 import type {StoredPlan} from '../state/stored-plans.ts';
 import {attemptWithout, avoidedCountIn, avoidsIn} from './avoid.ts';
 import {ChangeAim} from './change-aim.ts';
@@ -72,9 +72,9 @@ function limitsToLower(spec: CampaignSpec, run: RunKey): readonly Limit[] {
   return isTurn ? (spec.baseline?.largeLimits ?? []) : [];
 }
 
-/** Runs about a change stay short, because the baseline repeats them. */
+/** A new build begins with short runs. They find its frequent causes sooner, and experiments and the baseline repeat those runs. */
 function stretchesOf(spec: CampaignSpec, run: RunKey): Pick<Recipe, 'stretchCount'> {
-  const isFree = spec.limits.takesTurns === true && !(spec.baseline !== undefined && isBeginning(spec, run));
+  const isFree = spec.limits.takesTurns === true && (isUnchanged(spec) || !isBeginning(spec, run));
   return isFree && roundOf(spec, run) % SHORT_ONE_IN !== 0 ? {stretchCount: STRETCH_COUNT} : {};
 }
 

@@ -3,17 +3,21 @@
 import {writeFileSync} from 'node:fs';
 import {isMainThread, type Worker} from 'node:worker_threads';
 import {cpuTicksOf, TICKS_PER_SECOND} from '../../base/host/process-usage.ts';
+import type {JobResult} from '../../runs/jobs/job-result.ts';
 import {type CountedWork, faultsThatActed, WORK_FILE} from './counted-work.ts';
 
 const work: CountedWork = {runs: 0, requests: 0, faults: 0, cpuSeconds: 0, peakBytes: 0};
 
-function count(worker: Worker): void {
-  worker.on('message', ({result}) => {
-    if (result?.operationCount === undefined) return;
-    work.runs++;
-    work.requests += result.operationCount;
-    work.faults += faultsThatActed(result);
-  });
+function count(result: JobResult | undefined): void {
+  if (result?.operationCount === undefined) return;
+  work.runs++;
+  work.requests += result.operationCount;
+  work.faults += faultsThatActed(result);
+}
+
+function listenTo(worker: Worker): void {
+  // A first listener would keep the process alive for a thread that is meant to end with it.
+  if (worker.listenerCount('message') > 0) worker.on('message', (answer) => count(answer.result));
 }
 
 function save(): void {
@@ -23,4 +27,4 @@ function save(): void {
 }
 
 // The processes that a campaign forks inherit this import.
-if (isMainThread && process.send === undefined) process.on('worker', count).on('exit', save);
+if (isMainThread && process.send === undefined) process.on('worker', listenTo).on('exit', save);

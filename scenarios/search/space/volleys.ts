@@ -14,8 +14,8 @@ const MOVES_MAX = 4;
 const FAULT_ONE_IN = 8;
 /** A fault leaves the last write of each without an outcome, and the search for an order doubles with every such write. */
 const CALLERS_MAX = {usual: 3, dense: 6} as const;
-const READERS_MAX = 5;
-const READS_MAX = 16;
+const READERS_MAX = 8;
+const READS_MAX = 24;
 
 function oneMove(scene: Scene, target: Target): Timed {
   const {random} = scene;
