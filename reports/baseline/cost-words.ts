@@ -29,6 +29,8 @@ export function amountText(measure: Measure, amount: number): string {
   return `${scaled.toFixed(scaled < 100 ? 1 : 0)} ${unit}`;
 }
 
+const isSaving = ({baseline, build}: ReportedCost): boolean => build < baseline;
+
 export const isOpenWarning = ({isWarning, isAccepted}: ReportedCost): boolean => isWarning && !isAccepted;
 
 export function changeText({baseline, build, growth, curve}: CostDifference): string {
@@ -75,13 +77,13 @@ export function mainCosts({differences}: CostSummary): ReportedCost[] {
 /** Many warnings must not hide the improvements, nor the other way round. */
 export function shownCosts(summary: CostSummary): {readonly shown: ReportedCost[]; readonly rest: string} {
   const all = mainCosts(summary);
-  const better = all.filter(({baseline, build}) => build < baseline);
-  const worse = all
-    .filter((one) => !better.includes(one))
-    .slice(0, Math.max(ROWS_SHOWN / 2, ROWS_SHOWN - better.length));
+  const better = savingsOf(summary);
+  const worse = all.filter((one) => !isSaving(one)).slice(0, Math.max(ROWS_SHOWN / 2, ROWS_SHOWN - better.length));
   const shown = [...worse, ...better].slice(0, ROWS_SHOWN);
   return {shown, rest: all.length > shown.length ? `The report has ${grouped(all.length - shown.length)} more.` : ''};
 }
+
+export const savingsOf = (summary: CostSummary): ReportedCost[] => mainCosts(summary).filter(isSaving);
 
 export const placeLines = ({measure, places, baseline, build}: CostDifference): string[] =>
   places.map(({amount, line, hasOtherLines, changedLine, function: name}) => {

@@ -25,6 +25,13 @@ test('a saving comes first, with both amounts', () => {
   expect(first).toBe('Cheaper: objects allocated for a range: now 40; before, 100');
 });
 
+test('a saving says if other actions were not compared', () => {
+  const secondLine = (comparedCount) =>
+    judged({...costs(40), cost: {...costs(40).cost, comparedCount, actionCount: 5}, ownTests: []}, []).lines[1];
+  expect(secondLine(2)).toBe('Costs were compared for only 2 of 5 actions');
+  expect(secondLine(5) ?? '').not.toContain('Costs');
+});
+
 test.each([
   [costs(40), 'cheaper'],
   [costs(40, 300), 'no-evidence'],

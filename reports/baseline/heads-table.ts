@@ -5,8 +5,8 @@ import type {CampaignReport} from '../campaign/campaign-report.ts';
 import {isFailing} from '../campaign/failing.ts';
 import {counted} from '../format.ts';
 import {clipped} from '../wrap.ts';
-import type {ReportedCost} from './cost-summary.ts';
-import {costCells, isOpenWarning, mainCosts} from './cost-words.ts';
+import type {CostSummary, ReportedCost} from './cost-summary.ts';
+import {costCells, isOpenWarning, savingsOf} from './cost-words.ts';
 import {capitalized} from './differential-words.ts';
 import {fixLines} from './fixes.ts';
 import {failsWithChange, ownTestLines, showsBug} from './own-tests.ts';
@@ -53,8 +53,12 @@ export type Review = Pick<CampaignReport, 'outcome' | 'reason' | 'ownTests'> &
 const worstOf = (all: readonly {readonly severity: Severity}[]): Severity | undefined =>
   SEVERITIES.find((one) => all.some(({severity}) => severity === one));
 
-const savingsIn = (cost: Review['cost']): ReportedCost[] =>
-  cost === undefined ? [] : mainCosts(cost).filter(({baseline, build}) => build < baseline);
+const savingsIn = (cost: Review['cost']): ReportedCost[] => (cost === undefined ? [] : savingsOf(cost));
+
+/** A saving in one action says nothing about the others. */
+function uncomparedLines({comparedCount, actionCount = 0}: CostSummary): string[] {
+  return comparedCount < actionCount ? [`Costs were compared for only ${comparedCount} of ${actionCount} actions`] : [];
+}
 
 function savingText(saving: ReportedCost): string {
   const [action, measure, before, now] = costCells(saving);
@@ -91,6 +95,7 @@ export function judged(review: Review, claims: readonly string[]): Judged {
     ...fixLines(fixed),
     ...(verdict === 'cheaper' ? [] : ownTestLines(ownTests).slice(0, 1)),
     ...savingsIn(cost).slice(0, 1).map(savingText),
+    ...(verdict === 'cheaper' && cost !== undefined ? uncomparedLines(cost) : []),
     ...changes.slice(0, 1).map(({text}) => `${counted(changes.length, 'change')} of behaviour: ${text}`),
     ...(warningCount === 0 ? [] : [`${counted(warningCount, 'warning')} about costs`]),
     ...ownTestLines(ownTests),
