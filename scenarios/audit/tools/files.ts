@@ -132,10 +132,11 @@ export function* restoreBackup(bench: Bench): Fiber<void> {
   if (how !== 'succeeded') return;
   const [saved, restored] = [keysIn(disk, BACKUP), keysIn(disk, databaseIn(RESTORED))];
   const isRight = bump === 0n ? restored === saved : revisionIn(restored) === revisionIn(saved) + Number(bump);
+  const got = restored === undefined ? 'a database that cannot be read' : `the keys ${restored}`;
   const expected = bump === 0n ? `${saved}` : `${saved}, and ${bump} more revisions`;
-  // No revision can be that high, so the right result is an error.
-  if (!isRight || bump >= INT64_MAX)
-    bench.report(finding('tool-answer-wrong', {tool, line, got: `the keys ${restored ?? 'cannot be read'}`, expected}));
+  // No revision can be that high.
+  if (bump >= INT64_MAX) bench.report(finding('tool-answer-wrong', {tool, line, got, expected: 'an error'}));
+  else if (!isRight) bench.report(finding('tool-answer-wrong', {tool, line, got, expected}));
 }
 
 /** bbolt panics at a damaged page, which is as good as an error here. */
