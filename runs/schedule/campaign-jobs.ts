@@ -38,7 +38,7 @@ const LOWERED_ONE_IN = 3;
 const LOWERED_AT_NIGHT_ONE_IN = 10;
 
 /** A start and an end cost as much as a stretch of requests and faults, so in a night several of those share them. */
-const STRETCH_COUNT = 3;
+export const STRETCH_COUNT = 3;
 /** Short runs try more settings in the same time, and give a frequent cause a run that shrinks quickly. */
 const SHORT_ONE_IN = 4;
 

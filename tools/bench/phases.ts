@@ -1,4 +1,4 @@
-// tools/bench/phases.ts: where the CPU time of a run of `search` goes, as a campaign's job makes it. The virtual time is cut
+// tools/bench/phases.ts: where the CPU time of a run of `search` goes, as a night makes most of them. The virtual time is cut
 // into slices, and each is charged to its phase, with what the members of a binary have used in it.
 import {readFileSync} from 'node:fs';
 import {cpuSeconds} from '../../base/host/cpu-time.ts';
@@ -8,6 +8,7 @@ import {findBuilds} from '../../cluster/engines/binary/find-builds.ts';
 import {onBuilds, overridesFor} from '../../history/engine.ts';
 import type {RunJob} from '../../runs/jobs/job.ts';
 import {runJob} from '../../runs/jobs/run-job.ts';
+import {STRETCH_COUNT} from '../../runs/schedule/campaign-jobs.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import {Run} from '../../scenarios/plan/run.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
@@ -20,7 +21,7 @@ type Phase = (typeof PHASES)[number];
 
 const SLICE_US = 50_000;
 /** Those that are not measured give V8 the time to compile the code. */
-const RUN_COUNTS = {model: {unmeasured: 40, measured: 500}, binary: {unmeasured: 2, measured: 50}};
+const RUN_COUNTS = {model: {unmeasured: 40, measured: 500}, binary: {unmeasured: 2, measured: 25}};
 const QUICK_DIVISOR = 5;
 
 /** A tick is longer than most slices, but it falls into each phase in proportion. */
@@ -63,7 +64,7 @@ const hadLeader = ({port: {recorder}}: Run): boolean =>
 
 /** Returns the new functions that the run has executed. */
 async function measure(job: RunJob, clock: PhaseClock): Promise<readonly string[]> {
-  const plan = planOf(job.scenario, job);
+  const plan = planOf(job.scenario, {...job, stretchCount: job.measuresCoverage === true ? STRETCH_COUNT : 1});
   clock.charge('drawing the plan');
   const startUs = firstRequestUs(plan);
   const {runUntil} = World.prototype;
