@@ -4,6 +4,7 @@
 // If other bugs have that symptom too, the failure must also need the triggers of this one.
 
 import {readText} from '../../base/host/files.ts';
+import {fingerprintOf} from '../../base/host/fingerprint.ts';
 import {parseJson} from '../../base/parse-json.ts';
 import {onBuilds, virtualEngineOf} from '../../history/engine.ts';
 import {exactSymptomOf, type Identity} from '../../history/findings/same-failure.ts';
@@ -77,7 +78,7 @@ function hasTriggersOf(id: string, record: RunRecord | undefined): boolean {
   if (record === undefined || isCasePlan(record.plan)) return false;
   const run = failedRunIn(record, parseRecordedPlan(record.plan, 'the record'));
   if (run === undefined) return false;
-  const key = JSON.stringify([id, record.digest, exactSymptomOf(run.finding)]);
+  const key = fingerprintOf([id, record.digest, record.plan, exactSymptomOf(run.finding)]);
   return triggered.getOrInsertComputed(key, () => needsTriggers(run, triggers));
 }
 
