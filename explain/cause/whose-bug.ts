@@ -6,8 +6,7 @@ import type {Finding} from '../../history/findings/finding.ts';
 import {isIndependent, isSeenThrough} from '../../history/findings/independent.ts';
 import {identityOf, isAlike} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import {CLIENT_PACKAGES} from '../../history/through.ts';
-import {withoutClientPackage, withoutThrough} from '../../scenarios/plan/without-through.ts';
+import {clientPackageOf, withoutClientPackage, withoutThrough} from '../../scenarios/plan/without-through.ts';
 import {type Budget, costOf, spend} from '../repeat/budget.ts';
 import {type Experiment, runExperiment} from '../repeat/experiments.ts';
 import {type Diagnosis, type FailedRun, findingLike, lastPhaseOfPass} from './failure.ts';
@@ -78,7 +77,7 @@ export function whoseBug(run: FailedRun, budget: Budget): Pick<Diagnosis, 'isOfM
   // The gateway only copies bytes. Runs that pass without it prove nothing if other seeds also pass with it.
   if (finding.program === 'gateway')
     return [1, 2].some((at) => failsWith(run, 'same plan', {seed: seed + at})) ? {} : {isOfMember: true};
-  const used = CLIENT_PACKAGES.find((name) => name === plan.through?.flags?.['package']);
+  const used = clientPackageOf(plan);
   return used === undefined || failsWith(run, 'plain client', {plan: withoutClientPackage(plan)})
     ? {}
     : {package: used};

@@ -3,8 +3,8 @@
 
 import type {Diagnosis} from '../../explain/cause/failure.ts';
 import {traitsOf} from '../../explain/cause/triggers.ts';
-import {CLIENT_PACKAGES} from '../../history/through.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
+import {clientPackageOf} from '../../scenarios/plan/without-through.ts';
 import {type CampaignSpec, isUnchanged} from '../spec.ts';
 import {type EarlierCause, nightsBefore, type State} from '../state/state.ts';
 import {packageInName, withoutPackage} from './names.ts';
@@ -29,7 +29,7 @@ export const listedLike = (findingName: string, listed: readonly ListedCause[]):
  * client does not fit a plan with a package, which can have a bug of its own.
  */
 export function listedBlame(plan: Plan, like: readonly ListedCause[]): Pick<Diagnosis, 'package'> | undefined {
-  const used = CLIENT_PACKAGES.find((name) => name === plan.through?.flags?.['package']);
+  const used = clientPackageOf(plan);
   const traits = traitsOf(plan);
   const fits = ({name, trigger}: ListedCause): boolean =>
     packageInName(name) === used && (trigger === undefined || traits.includes(trigger));

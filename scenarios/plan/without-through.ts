@@ -1,5 +1,6 @@
 // scenarios/plan/without-through.ts: the same plan with callers who reach the members directly.
 import {type Fault, isClientFault} from '../../cluster/control/faults/fault-schema.ts';
+import {CLIENT_PACKAGES, type ClientPackage} from '../../history/through.ts';
 import type {Plan} from './plan.ts';
 
 const isAimedAtProgram = (fault: Fault): boolean =>
@@ -10,6 +11,9 @@ export function withoutThrough(whole: Plan): Plan {
   const {through, ...plan} = whole;
   return through === undefined ? whole : {...plan, faults: plan.faults.filter((one) => !isAimedAtProgram(one))};
 }
+
+export const clientPackageOf = ({through}: Plan): ClientPackage | undefined =>
+  CLIENT_PACKAGES.find((name) => name === through?.flags?.['package']);
 
 /** The same plan through the plain Go client. */
 export function withoutClientPackage(plan: Plan): Plan {
