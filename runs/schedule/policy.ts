@@ -8,6 +8,7 @@ import {EXPERIMENTS} from '../../cluster/probes/experiments/experiment-schema.ts
 import {COST} from '../../reports/baseline/cost-summary.ts';
 import {DIFFERENTIAL} from '../../reports/baseline/differential-summary.ts';
 import {audits} from '../../scenarios/catalog/audits.ts';
+import {lastTests} from '../../scenarios/catalog/last-tests.ts';
 import type {SecondsByPurpose, Turns} from '../causes/turns.ts';
 import {type CampaignSpec, isOwnBaseline, isPart, isReview, isUnchanged, SEARCH} from '../spec.ts';
 
@@ -52,7 +53,7 @@ const FACTORS_WITHOUT_MEMBERS: Readonly<Partial<Record<SourceName, number>>> = {
 /** Experiments hold only at lines of etcd. */
 const FACTORS_OF_LIBRARIES: typeof FACTORS_WITHOUT_MEMBERS = {experiments: 0.1};
 
-const AUDITS: readonly string[] = audits.map(({name}) => name);
+const AUDITS: readonly string[] = [...audits, lastTests].map(({name}) => name);
 
 export type SourceName = keyof typeof OF_RUNS;
 

@@ -42,7 +42,7 @@ export const streamsOf =
   (part: PlanPart, name: string = part): Random =>
     random.stream(`${name}${redrawn?.[part] ?? ''}`);
 
-export function canRestore({releases, engine}: Frame): boolean {
+export function canRestore({releases, engine}: Pick<Frame, 'releases' | 'engine'>): boolean {
   if (engine.program === 'model' || engine.clock === 'real') return engine.program === 'model';
   return releases.every(
     (release) =>

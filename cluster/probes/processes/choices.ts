@@ -10,8 +10,8 @@ import {hasRepeatedCall} from './repetition.ts';
 const DAMAGE_NAMES = ['changed-bit', 'missing-wal-file', 'missing-database'] as const;
 export type DamageName = (typeof DAMAGE_NAMES)[number];
 
-/** scenarios/audit/last-tests/ has them. */
-export const LAST_TESTS = [
+/** The last tests that need etcdctl and etcdutl. */
+export const TOOL_TESTS = [
   'options',
   'extra-argument',
   'timeout',
@@ -26,6 +26,11 @@ export const LAST_TESTS = [
   'mirror',
   'secrets',
   'flag-edges',
+] as const;
+
+/** scenarios/audit/last-tests/ has them. */
+export const LAST_TESTS = [
+  ...TOOL_TESTS,
   'ranges',
   'encodings',
   'compacted-watch',
@@ -33,6 +38,7 @@ export const LAST_TESTS = [
   'two-locks',
   'silent-leader',
   'new-api',
+  'proxy-cache',
 ] as const;
 export type LastTestName = (typeof LAST_TESTS)[number];
 

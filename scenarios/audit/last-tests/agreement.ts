@@ -16,6 +16,8 @@ import {METHODS} from '../calls.ts';
 const PREFIX = 'etcdsim/agreement/';
 const ALL = {key: PREFIX, rangeEnd: 'etcdsim/agreement0'};
 const KEY_COUNT = 6;
+/** The first chunk of a stream has ten. */
+const CHUNKED_KEY_COUNT = 14;
 const REQUEST_COUNT = 4;
 
 /** No two have the same value or revision, and each sort target gives another order. */
@@ -37,16 +39,33 @@ function expectSame(auditor: AuditorAfterRun, promise: string, request: object, 
     auditor.report(finding('answers-disagree', {promise, request: JSON.stringify(request), got, expected}));
 }
 
-/** Undefined: the member rejects the request, as it does with most sort orders. */
-function* streamed(auditor: AuditorAfterRun, request: Partial<RangeRequest>): Fiber<string | undefined> {
+/** Undefined: the member has no RangeStream, or rejects the request, as it does with most sort orders. */
+function* streamed(auditor: AuditorAfterRun, request: Partial<RangeRequest>): Fiber<RangeResponse[] | undefined> {
+  if (!auditor.serves('KV/RangeStream')) return undefined;
   const stream = yield* auditor.subscribe('KV/RangeStream', request);
-  const whole = {kvs: [] as RangeResponse['kvs'], count: 0, more: false};
+  const parts: RangeResponse[] = [];
   for (;;) {
     const part = yield* auditor.receive<{rangeResponse?: RangeResponse}>(stream, 'range-stream', 'a part of a range');
-    if (typeof part === 'string') return part === ENDED ? textOf(whole) : undefined;
-    const {kvs = [], count = 0, more = false} = part.rangeResponse ?? {};
-    Object.assign(whole, {kvs: [...whole.kvs, ...kvs], count: count || whole.count, more: more || whole.more});
+    if (typeof part === 'string') return part === ENDED ? parts : undefined;
+    if (part.rangeResponse !== undefined) parts.push(part.rangeResponse);
   }
+}
+
+const merged = (parts: readonly RangeResponse[]): Omit<RangeResponse, 'header'> => ({
+  kvs: parts.flatMap(({kvs}) => kvs),
+  count: parts.findLast(({count}) => count > 0)?.count ?? 0,
+  more: parts.some(({more}) => more),
+});
+
+/** Range takes a negative limit for none. A stream that does not is one message, however large the range is. */
+function* compareChunks(auditor: AuditorAfterRun, random: Random): Fiber<void> {
+  for (let at = KEY_COUNT; at < CHUNKED_KEY_COUNT; at++) yield* auditor.ask('KV/Put', {key: `${PREFIX}${at}`});
+  const request = {...ALL, limit: random.pick([-1, 0, CHUNKED_KEY_COUNT, 2 ** 31])};
+  const [parts, usual] = [yield* streamed(auditor, request), yield* streamed(auditor, ALL)];
+  if (parts === undefined || usual === undefined) return;
+  const sizesOf = (some: readonly RangeResponse[]): string =>
+    `chunks of ${some.map(({kvs}) => kvs.length).join(', ')} keys`;
+  expectSame(auditor, 'a limit that cuts nothing is like none', request, sizesOf(parts), sizesOf(usual));
 }
 
 export function* compareRanges(auditor: AuditorAfterRun, random: Random): Fiber<void> {
@@ -62,9 +81,11 @@ export function* compareRanges(auditor: AuditorAfterRun, random: Random): Fiber<
     const all = yield* auditor.ask<RangeResponse>('KV/Range', unlimited);
     const some = yield* auditor.ask<RangeResponse>('KV/Range', request);
     expectSame(auditor, 'a sort comes before a limit', request, pairsOf(some.kvs), pairsOf(all.kvs.slice(0, limit)));
-    const ofStream = auditor.serves('KV/RangeStream') ? yield* streamed(auditor, request) : undefined;
-    expectSame(auditor, 'RangeStream gives what Range gives', request, ofStream ?? textOf(some), textOf(some));
+    const parts = yield* streamed(auditor, request);
+    if (parts !== undefined)
+      expectSame(auditor, 'RangeStream gives what Range gives', request, textOf(merged(parts)), textOf(some));
   }
+  yield* compareChunks(auditor, random);
 }
 
 /** Of RangeRequest: the key, the end of the range, and the last of its numbers. */

@@ -19,6 +19,7 @@ import {compareEncodings, compareRanges} from './agreement.ts';
 import {requestProgressAfterCompaction} from './compacted-watch.ts';
 import {sendNewApi} from './new-api.ts';
 import {revokeWhileWatching, waitForTwoLocks} from './permissions.ts';
+import {readAfterWritesThroughProxy} from './proxy-cache.ts';
 import {silenceLeader} from './silent-peer.ts';
 
 type LastTest = (auditor: AuditorAfterRun, random: Random) => Fiber<void>;
@@ -52,6 +53,7 @@ const TESTS: Readonly<Record<LastTestName, LastTest>> = {
   'two-locks': waitForTwoLocks,
   'silent-leader': silenceLeader,
   'new-api': sendNewApi,
+  'proxy-cache': readAfterWritesThroughProxy,
 };
 
 export function* makeLastTest(auditor: AuditorAfterRun): Fiber<void> {

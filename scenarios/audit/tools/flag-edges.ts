@@ -9,7 +9,6 @@ import {ERR_COMPACTED} from '../../../server-core/rpctypes/errors.ts';
 import type {Bench, Started} from './bench.ts';
 
 const HOST = 'edge';
-const START_COUNT = 2;
 const START_US = 2 * SECOND_US;
 /** A periodic task needs several rounds before it acts. */
 const ROUND = {count: 14, pausedUs: 600 * SECOND_US, runningUs: 20_000} as const;
@@ -20,6 +19,8 @@ const NUMERIC_FLAG = /^ {2}--([\w-]+) +'?(\d+(?:\.\d+)?(?:ms|s|m|h)?(?:\d+[ms])*
 const WRAPPING = [3_600e9, 1e9, 1e6].map((unitNs) => `${2n ** 64n / BigInt(unitNs) + 1n}`);
 const LARGE = [...WRAPPING, '9223372036854775807'];
 const SMALL = ['0', '1', '-1'];
+const DURATIONS = ['0s', '-1s', '10ms', '2562047h'];
+const TIME_NAME = /-(?:time|interval|retention|period|timeout|duration|ttl)$/;
 /** They size what a member allocates or how often it ticks, so their edges only exhaust the simulation. */
 const COSTLY = /heartbeat|election|mmap|quota|bcrypt/;
 
@@ -69,9 +70,10 @@ export function* startWithEdgeValues(bench: Bench): Fiber<void> {
   const {random} = bench;
   const {output} = yield* bench.run({program: 'etcd', words: [], args: ['--help']});
   const flags = [...output.matchAll(NUMERIC_FLAG)].filter(([, name = '']) => !COSTLY.test(name));
-  for (const [, flag = '', byDefault = ''] of random.shuffle(flags).slice(0, START_COUNT)) {
-    const isDuration = /[a-z]/.test(byDefault);
-    const values = isDuration ? ['0s', '-1s', '10ms', '2562047h'] : [...SMALL, ...LARGE];
-    yield* startWith(bench, flag, random.pick(values));
-  }
+  const isDuration = ([, , byDefault = '']: readonly string[]): boolean => /[a-z]/.test(byDefault);
+  const any = random.pick(flags);
+  yield* startWith(bench, any[1] ?? '', random.pick(isDuration(any) ? DURATIONS : [...SMALL, ...LARGE]));
+  // Few flags give a time as a plain number, and only those are multiplied by a unit.
+  const [time] = random.shuffle(flags.filter((one) => !isDuration(one) && TIME_NAME.test(one[1] ?? '')));
+  if (time !== undefined) yield* startWith(bench, time[1] ?? '', random.pick(WRAPPING));
 }

@@ -28,9 +28,12 @@ function withMeasuredGroup({requests = [], through, cluster}: Plan, random: Rand
 }
 
 /** Those that draw among all subcommands or flags need more runs than the others. */
-const REPEATED: readonly LastTestName[] = ['options', 'options', 'timeout', 'timeout', 'flag-edges', 'extra-argument'];
+const REPEATED: readonly LastTestName[] = ['options', 'timeout', 'timeout', 'flag-edges', 'extra-argument'];
 
-function hasNewRequests(engine: Engine): boolean {
+/** Each as often as it should be made. */
+export const WEIGHTED_LAST_TESTS: readonly LastTestName[] = [...LAST_TESTS, ...REPEATED];
+
+export function hasNewRequests(engine: Engine): boolean {
   const build = engine.program === 'binary' && engine.clock === 'virtual' && Object.values(engine.binaries).at(-1);
   const api = build && build.flags !== undefined ? apiOf(build) : undefined;
   return api !== undefined && newPartsOf(api).some(({isOfResponse}) => !isOfResponse);
@@ -38,10 +41,10 @@ function hasNewRequests(engine: Engine): boolean {
 
 /** Half of the runs get one. */
 function drawLastTest({cluster}: Plan, engine: Engine, random: Random): Pick<Choices, 'last'> {
-  const fitting = LAST_TESTS.filter(
+  const fitting = WEIGHTED_LAST_TESTS.filter(
     (name) => name !== 'new-api' && (name !== 'silent-leader' || cluster.memberCount > 1),
   );
-  const test = oneIn(random, 4) && hasNewRequests(engine) ? 'new-api' : random.pick([...fitting, ...REPEATED]);
+  const test = oneIn(random, 4) && hasNewRequests(engine) ? 'new-api' : random.pick(fitting);
   return oneIn(random, 2) ? {last: {test, pick: random.below(1_000_000)}} : {};
 }
 

@@ -134,7 +134,7 @@ export function ofObjects(random: Random): PlannedCall[] {
   ]);
 }
 
-/** Reads and watches with the options that the cache supports, between writes. */
+/** Reads and watches between writes. The cache must reject an option that it does not support. */
 export function ofCachedKeys(random: Random): PlannedCall[] {
   const key = random.pick(['k0', 'k1', 'k2']);
   const keys = random.pick([{key, range_end: ''}, under('k'), {key: 'k1', range_end: 'k3'}]);
@@ -142,6 +142,7 @@ export function ofCachedKeys(random: Random): PlannedCall[] {
   return random.pick<PlannedCall[]>([
     [put, call('KV/Range', keys)],
     [{...put, times: random.between(2, 16)}],
+    [put, ofKeys(random, [key], [keys])],
     [call('KV/DeleteRange', keys)],
     [call('KV/Txn', {success: ['k0', 'k1', 'k2'].map((one) => ({request_put: putOf(random, one)}))})],
     [call('KV/Range', {...keys, serializable: oneIn(random, 2), revision: edgeRevision(random)})],
@@ -154,7 +155,8 @@ export function ofLeasedKeys(random: Random): PlannedCall[] {
   const names = ['/leasing/a', '/leasing/b'];
   // A plain read takes the key, and the same read later comes from that cache.
   const read = call('KV/Range', {key: random.pick(names)});
-  const other = ofKeys(random, names, [under('/leasing/'), {key: '/leasing/a', range_end: '/leasing/b'}]);
+  const ranges = ['/leasing0', '/leasing/b', '\0'].map((range_end) => ({key: '/leasing/a', range_end}));
+  const other = ofKeys(random, names, ranges);
   return [read, ...overlapping(random, other), read];
 }
 
