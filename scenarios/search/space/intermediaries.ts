@@ -63,7 +63,8 @@ const ENTRIES: Readonly<Record<IntermediaryName, IntermediaryEntry>> = {
 const FIRST_RELEASE = '3.5.0';
 const CLIENT_TOPICS: readonly TopicName[] = ['watches', 'brief watches', 'keep-alives', 'locks'];
 const REPLICA = {who: 'replica', number: 1} as const;
-const GROUP_COUNT_MAX = 8;
+/** Each package has few runs, and the other requests of a run hardly concern it. */
+const GROUP_COUNT_MAX = {plain: 8, ofPackage: 24} as const;
 const FAULT_COUNT_MAX = 4;
 
 /** The faults for logins and quotas make calls of their own, which the constraints of the listed requests do not know. */
@@ -123,7 +124,8 @@ function drawRequests(
   own?: TopicName,
 ): RequestGroup[] {
   const calls = drawerOf(own === undefined ? random.shuffle(CLIENT_TOPICS).slice(0, 2) : [own]);
-  return Array.from({length: random.between(GROUP_COUNT_MAX / 2, GROUP_COUNT_MAX)}, () =>
+  const groupCountMax = own === undefined ? GROUP_COUNT_MAX.plain : GROUP_COUNT_MAX.ofPackage;
+  return Array.from({length: random.between(groupCountMax / 2, groupCountMax)}, () =>
     sent(random.between(readyUs, safetyUs - 1), {who: 'members', count: 1}, calls(anyScale(random, 4, 16))),
   );
 }

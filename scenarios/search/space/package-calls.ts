@@ -39,28 +39,23 @@ function comparisonOf(random: Random, keys: Fields): Fields {
   return {...keys, result, ...operand};
 }
 
+const REVISION_FILTERS = ['min_mod_revision', 'max_mod_revision', 'min_create_revision', 'max_create_revision'];
+
+const readOption = (random: Random): Fields =>
+  random.pick<Fields>([
+    {serializable: true},
+    {keys_only: true},
+    {count_only: true},
+    {limit: 1},
+    {revision: edgeRevision(random)},
+    {[random.pick(REVISION_FILTERS)]: recentRevision(random)},
+  ]);
+
 /** Reads, writes and transactions of these keys and ranges. */
 function ofKeys(random: Random, names: readonly string[], ranges: readonly Fields[]): PlannedCall {
   const key = random.pick(names);
-  const keys = (): Fields => (oneIn(random, 4) ? random.pick(ranges) : {key: random.pick([key, ...names])});
-  const read = (): Fields => ({
-    ...keys(),
-    ...sometimes(
-      random,
-      4,
-      random.pick<Fields>([
-        {serializable: true},
-        {keys_only: true},
-        {count_only: true},
-        {limit: 1},
-        {revision: edgeRevision(random)},
-        {
-          [random.pick(['min_mod_revision', 'max_mod_revision', 'min_create_revision', 'max_create_revision'])]:
-            recentRevision(random),
-        },
-      ]),
-    ),
-  });
+  const keys = (): Fields => (oneIn(random, 3) ? random.pick(ranges) : {key: random.pick([key, ...names])});
+  const read = (): Fields => ({...keys(), ...sometimes(random, 4, readOption(random))});
   const put = (): Fields => ({
     ...putOf(random, key),
     ...sometimes(
@@ -142,7 +137,7 @@ export function ofCachedKeys(random: Random): PlannedCall[] {
   return random.pick<PlannedCall[]>([
     [put, call('KV/Range', keys)],
     [{...put, times: random.between(2, 16)}],
-    [put, ofKeys(random, [key], [keys])],
+    [put, call('KV/Range', {...keys, ...readOption(random)})],
     [call('KV/DeleteRange', keys)],
     [call('KV/Txn', {success: ['k0', 'k1', 'k2'].map((one) => ({request_put: putOf(random, one)}))})],
     [call('KV/Range', {...keys, serializable: oneIn(random, 2), revision: edgeRevision(random)})],
