@@ -349,6 +349,22 @@ test.each([19_019, 21_232])('seed %i, corrupted and not', (seed) => {
   }
 });
 
+test('writes without a response that scan a large store use up the budget sooner', () => {
+  const scan = {kind: 'range', key: 'k', end: 'l'};
+  const guarded = (key) => ({kind: 'txn', compare: [], success: [put(key, 'x'), scan], failure: []});
+  const unanswered = Array.from({length: 12}, (_, client) => at(client, 0, undefined, guarded(`a${client}`), open));
+  // No order gives this count, which only the search can prove.
+  const count = {kind: 'range', kvs: [], count: 7, more: false};
+  const last = at(12, 10, 11, {kind: 'range', key: 'a', end: 'b', countOnly: true}, ok(count, 7));
+  const operations = [...unanswered, last].map((line, id) => ({id, ...line}));
+  const stepsWith = (keyCount) => {
+    const kvs = Array.from({length: keyCount}, (_, number) => pair(`k${1_000 + number}`, 'v', 1));
+    return checkByRevision(operations, {stepsMax: 2_000, initial: {revision: 1, kvs}}).steps;
+  };
+  expect(stepsWith(0)).toBeGreaterThanOrEqual(2_000);
+  expect(stepsWith(640)).toBeLessThan(300);
+});
+
 test('out of budget is unknown', () => {
   const lines = [
     ...['a', 'b', 'c', 'd', 'e', 'f'].map((key) => at(0, 0, 1, put(key, '1'), lost)),

@@ -11,6 +11,7 @@ import type {ByteString} from '../../base/byte-string.ts';
 import type {KeyValue, KvResponse, KvStep, Operation} from '../../history/operation.ts';
 import {equalResponses, evaluate, type KvChange} from '../models/etcd-kv.ts';
 import {etcdModel} from '../models/etcd-search.ts';
+import {hasEnd} from '../models/range-answer.ts';
 import {ReplayStore} from '../models/replay-store.ts';
 import type {Call} from '../porcupine/model.ts';
 import {searchPartition} from '../porcupine/search.ts';
@@ -23,7 +24,7 @@ import {Taint} from './taint.ts';
 import {wrongComparisons} from './wrong-comparison.ts';
 
 export interface SweepOptions {
-  /** Steps of the search over all uncertain stretches together. */
+  /** Steps of the search over all uncertain stretches together. One that scans many keys counts as several. */
   readonly stepsMax: number;
   /** Include serializable reads: they have no lower bound in time. */
   readonly withSerializable?: boolean | undefined;
@@ -69,6 +70,20 @@ const RETRY_SHARE = 4;
 const CANDIDATES_FREE = 100_000;
 const CANDIDATES_PER_STEP = 10;
 
+/** Scanning so many keys takes as long as a step with a single key. */
+const KEYS_PER_STEP = 32;
+
+function scansKeys(request: KvStep): boolean {
+  if (request.kind === 'txn') return [...request.success, ...request.failure].some(scansKeys);
+  return (request.kind === 'range' || request.kind === 'delete-range') && hasEnd(request.end);
+}
+
+/** Most steps try a write without a response. If those scan a large store, the whole budget would take many minutes. */
+function costOfStep(open: readonly Operation[], keyCount: number): number {
+  const scanCount = open.filter(({request}) => scansKeys(request)).length;
+  return 1 + Math.floor((scanCount * keyCount) / (KEYS_PER_STEP * Math.max(1, open.length)));
+}
+
 type UnansweredOrNot = Call<Operation, KvResponse>;
 
 /** An operation that does not fit the store as replayed. */
@@ -104,7 +119,7 @@ class Sweep {
   constructor(index: RevisionIndex, store: ReplayStore, {stepsMax, committed}: SweepOptions) {
     this.index = index;
     this.store = store;
-    this.stepsMax = stepsMax;
+    this.stepsMax = Math.ceil(stepsMax / costOfStep(index.unknowns, store.keys.length));
     this.choices = new Choices(store.keys);
     this.log = committed && new LogOrder(committed);
   }
