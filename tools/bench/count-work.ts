@@ -9,7 +9,8 @@ import {type CountedWork, faultsThatActed, WORK_FILE} from './counted-work.ts';
 const work: CountedWork = {runs: 0, requests: 0, faults: 0, cpuSeconds: 0, peakBytes: 0};
 
 function count(result: JobResult | undefined): void {
-  if (result?.operationCount === undefined) return;
+  // The self-check has a planted defect, and runs on the model.
+  if (result?.operationCount === undefined || result.plant !== undefined) return;
   work.runs++;
   work.requests += result.operationCount;
   work.faults += faultsThatActed(result);

@@ -28,6 +28,19 @@ interface Night extends CountedWork {
   readonly searchPercent: number;
 }
 
+interface Version {
+  readonly program: string;
+  readonly cwd: string;
+}
+
+interface Pair {
+  readonly binary: string;
+  readonly id: string;
+  readonly seconds: number;
+  /** The other night has failed. */
+  readonly signal: AbortSignal;
+}
+
 const COUNTER = new URL('./count-work.ts', import.meta.url).href;
 
 async function contentsOf(out: string): Promise<{readonly branches: number; readonly searchSeconds: number}> {
@@ -41,12 +54,16 @@ async function contentsOf(out: string): Promise<{readonly branches: number; read
 }
 
 /** With the command of the template, on one thread. Its log goes to standard error. */
-async function night(program: string, cwd: string, binary: string, id: string, seconds: number): Promise<Night> {
+async function night({program, cwd}: Version, {binary, id, seconds, signal}: Pair): Promise<Night> {
   const out = `report-${id}`;
   const limits = ['--time', `${seconds}s`, '--jobs', '1', '--id', id];
   const kept = ['--state', '.etcdsim', '--fail-on', 'regression', '--out', out, '--json'];
   const words = [join(program, 'bin/etcdsim.js'), 'campaign', 'all', '--binary', binary, ...limits, ...kept];
-  const child = spawn(process.execPath, ['--import', COUNTER, ...words], {cwd, stdio: ['ignore', 'pipe', 'inherit']});
+  const child = spawn(process.execPath, ['--import', COUNTER, ...words], {
+    cwd,
+    signal,
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
   const [output] = await Promise.all([text(child.stdout), once(child, 'close')]);
   const {causes}: CampaignReport = JSON.parse(must(output || undefined, 'the campaign has printed its report'));
   const work: CountedWork = JSON.parse(readFileSync(join(cwd, WORK_FILE), 'utf8'));
@@ -87,8 +104,9 @@ export async function nightBenches({binaries, against, seconds, id, out}: NightO
   const figures: Figure[] = [];
   for (const [at, binary] of binaries.entries()) {
     const name = `night ${at + 1}`;
-    const nights = versions.map(({program, cwd}) => night(program, cwd, resolve(binary), `${id}-${at + 1}`, seconds));
-    const [own, other] = await Promise.all(nights);
+    const ending = new AbortController();
+    const pair = {binary: resolve(binary), id: `${id}-${at + 1}`, seconds, signal: ending.signal};
+    const [own, other] = await Promise.all(versions.map((one) => night(one, pair))).finally(() => ending.abort());
     if (own !== undefined) figures.push(...figuresOf(name, own));
     if (own === undefined || other === undefined) continue;
     const ratio = testingOf(own) / testingOf(other);
