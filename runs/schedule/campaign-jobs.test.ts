@@ -23,7 +23,7 @@ test.each([
   expect([...new Set(drawn)].sort()).toEqual(paths);
 });
 
-test('kept plans take turns with new ones, and the one that reaches the change is the first', () => {
+test('on a changed build, kept plans take turns with new ones, and the one that reaches the change is the first', () => {
   const folder = mkdtempSync(join(tmpdir(), 'etcdsim-state-'));
   onTestFinished(() => rmSync(folder, {recursive: true}));
   const overrides = [buildOverride('3.6.14', {file: 'etcd', sha256: '0', version: '3.6.14'})];
@@ -32,9 +32,12 @@ test('kept plans take turns with new ones, and the one that reaches the change i
   storePlans(folder, [kept(101, 'main.main'), kept(102, 'wal.changed')]);
   storePlans(folder, [kept(103, 'main.main')]);
   const spec = fakeSpec({overrides, seeds: {first: 1}, baseline: {changed: ['wal.changed']}});
-  const jobs = new CampaignJobs(spec, {}, {out: 'out', stored: readStoredPlans(folder)});
-  const plans = [1, 2, 3, 4, 5, 6].map((seed) => planOf('healthy', jobs.jobOf({scenario: 'healthy', seed})));
-  expect(plans).toEqual([1, 102, 3, 103, 5, 6].map(drawn));
+  const plansOf = (night) => {
+    const jobs = new CampaignJobs(night, {}, {out: 'out', stored: readStoredPlans(folder)});
+    return [1, 2, 3, 4, 5, 6].map((seed) => planOf('healthy', jobs.jobOf({scenario: 'healthy', seed})));
+  };
+  expect(plansOf(spec)).toEqual([1, 102, 3, 103, 5, 6].map(drawn));
+  expect(plansOf({...spec, baseline: undefined, past: {change: 'none'}})).toEqual([1, 2, 3, 4, 5, 6].map(drawn));
 });
 
 test('most runs of the search go through a changed package of the client, and half of those stall in it', () => {

@@ -118,7 +118,8 @@ export class CampaignJobs {
     const changedCount = ({functions}: StoredPlan): number => functions.filter((name) => changed.includes(name)).length;
     const isOwn = (_: unknown, index: number): boolean => index % shard.count === shard.index - 1;
     const releases = planFileIn(spec.overrides) === undefined ? (releasesWithBinary(engine) ?? []) : [];
-    const own = (offers(engine, 'functions') ? stored : [])
+    // On an unchanged build, they would reach what they have reached already.
+    const own = (offers(engine, 'functions') && !isUnchanged(spec) ? stored : [])
       .filter(({plan}) => releasesOf(plan).every((release) => releases.includes(release)))
       .filter(({plan}) => missingIntermediary(plan, engine) === undefined)
       .filter(isOwn)

@@ -1,4 +1,5 @@
 // scenarios/search/stretches.ts: draws the few kinds of requests, faults and situations that each stretch of a run uses.
+import {must} from '../../base/assert.ts';
 import type {Random} from '../../base/random.ts';
 import {obstacleTo} from '../../cluster/control/faults/fault-needs.ts';
 import type {Fault} from '../../cluster/control/faults/fault-schema.ts';
@@ -97,7 +98,7 @@ export function drawStretches(base: Plan, mix: ListedMix, frame: Frame, hasUsers
     const draws = Array.from({length: usePeers(situations) ? DRAWS_FOR_PEERS : 1}, (_, attempt) => draw(attempt));
     return {
       topics: drawTopics(own.stream('topics'), own),
-      situations: draws.find(usePeers) ?? draw(0),
+      situations: draws.find(usePeers) ?? must(draws[0], 'there is a draw'),
       faults: drawFaults(mix, fits, own.stream('faults')),
     };
   });
