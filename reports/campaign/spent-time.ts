@@ -3,6 +3,7 @@
 const LABELS = {
   search: 'search',
   audits: 'audits',
+  lastTests: 'last tests',
   scenarios: 'scenarios',
   cases: 'cases',
   experiments: 'experiments',

@@ -69,7 +69,7 @@ test('a source that has found causes gets more of the next nights', () => {
 
 test('on an unchanged build, the search keeps three quarters of the time, wherever the causes were found', () => {
   const spec = {...NIGHT, past: {change: 'none'}};
-  const sources = ['search', 'audits', 'scenarios', 'cases', 'experiments'];
+  const sources = ['search', 'audits', 'lastTests', 'scenarios', 'cases', 'experiments'];
   const shares = sources.map((source) => shareOf(source, spec, [{finds: {swarm: 1}}])(0));
   const ofRuns = shares[0] / shares.reduce((sum, share) => sum + share);
   expect((ofRuns * night(7200, 20, 20, true).promised.runs) / 7200).toBeGreaterThan(0.75);

@@ -21,7 +21,8 @@ import {type CampaignSpec, isOwnBaseline, isPart, isReview, isUnchanged, SEARCH}
  */
 const OF_RUNS = {
   search: {usual: 50, night: 44, unchanged: 88, change: 30},
-  audits: {usual: 22, night: 28, unchanged: 4, change: 2},
+  audits: {usual: 22, night: 28, unchanged: 3, change: 2},
+  lastTests: {usual: 4, night: 6, unchanged: 4, change: 2},
   scenarios: {usual: 17, night: 3, unchanged: 1, change: 9},
   cases: {usual: 3, night: 1, unchanged: 0.5, change: 4},
   experiments: {usual: 8, night: 3, unchanged: 1.5, change: 18},
@@ -30,7 +31,7 @@ const OF_RUNS = {
 } as const;
 
 /** The sources divide it as they have found the new causes of the last nights. The search has it until one has found any. */
-const FOR_FINDS = {night: 28, unchanged: 8} as const;
+const FOR_FINDS = {night: 28, unchanged: 5} as const;
 const NIGHTS_WITH_FINDS = 14;
 
 /** The shares of the work for causes, where all new runs together have 100. */
@@ -53,7 +54,7 @@ const FACTORS_WITHOUT_MEMBERS: Readonly<Partial<Record<SourceName, number>>> = {
 /** Experiments hold only at lines of etcd. */
 const FACTORS_OF_LIBRARIES: typeof FACTORS_WITHOUT_MEMBERS = {experiments: 0.1};
 
-const AUDITS: readonly string[] = [...audits, lastTests].map(({name}) => name);
+const AUDITS: readonly string[] = audits.map(({name}) => name);
 
 export type SourceName = keyof typeof OF_RUNS;
 
@@ -62,6 +63,8 @@ export const hasChange = (spec: CampaignSpec): boolean => spec.baseline !== unde
 export function sourceOf({scenario, takesTurns}: CampaignSpec['targets'][number], spec: CampaignSpec): SourceName {
   if (takesTurns === true) return 'cases';
   if (scenario === SEARCH) return scenario;
+  // Among the audits, which each run once before any runs twice, it would get one short run.
+  if (scenario === lastTests.name) return 'lastTests';
   // In a review, the change decides between audits and other scenarios.
   if (AUDITS.includes(scenario) && !(isReview(spec) && hasChange(spec))) return 'audits';
   const isOwnSource = scenario === DIFFERENTIAL || scenario === EXPERIMENTS || scenario === COST;

@@ -56,7 +56,6 @@ export const lastTests: Scenario = scenario({
   summary:
     'a new cluster gets one test of etcdctl, etcdutl, a flag at the edge of its type, or answers that must agree',
   promise: 'a tool does what its help says, and requests that mean the same get the same answer',
-  share: 4,
   fitsEngine: true,
   hasPlainTraffic: true,
   isComplete: true,
