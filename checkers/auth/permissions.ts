@@ -13,7 +13,7 @@ export interface KeyRange {
 /** A permission of a role. */
 export interface Grant extends KeyRange {
   readonly access: readonly Access[];
-  /** The range was granted again with another type: the server may still use this one. */
+  /** The range was granted again with another type: the server may still use this one (#21845, which a last test reports). */
   readonly isReplaced?: boolean;
 }
 

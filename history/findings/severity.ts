@@ -48,6 +48,7 @@ const TABLE: Readonly<Record<Severity, Row>> = {
       'refusal-lifted',
       'secret-in-log',
       'watch-outlives-permission',
+      'permission-not-reduced',
     ],
   },
   data: {

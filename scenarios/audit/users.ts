@@ -249,7 +249,7 @@ export class UserAudit implements Audit {
     return ['Auth/UserAdd', {name, password: this.logins.drawPassword(), options: {noPassword: false}}];
   }
 
-  /** A role has one permission for each first key; granting it again changes its type. */
+  /** A role has one permission for each first key; granting it again changes its type. With several, that fails (#21845). */
   private grant(role: string): AuthCall {
     const {key, end = ''} = this.drawRange(true);
     const rangeEnd = this.state.roles.get(role)?.find((grant) => grant.key === key)?.end ?? end;

@@ -5,6 +5,19 @@ import type {KnownBugs} from './known-bug.ts';
 const ONLY_A_PLAN = 'It has a plan for binaries, and no case for the model.';
 
 export const BUGS_ON_BINARIES: KnownBugs = {
+  '21845': {
+    title: 'A permission that is granted again can also keep its old type',
+    releases: '3.5-',
+    mayBeOlder: true,
+    affects:
+      'Roles with several ranges that begin at the same key. A range that is reduced to reading can still be written.',
+    workaround: 'Revoke the range before you grant it again.',
+    story: 'The grant compares only the first range with that key, and otherwise adds a further permission.',
+    sources: '#21845; auth/store.go: RoleGrantPermission',
+    notShown: ONLY_A_PLAN,
+    onBinaries: {plan: 'permission-keeps-type-21845', rule: 'permission-not-reduced'},
+    isOpen: true,
+  },
   '22515': {
     title: 'A compaction of an empty store can raise a false CORRUPT alarm',
     releases: '3.5-',

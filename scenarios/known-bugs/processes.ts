@@ -5,6 +5,17 @@ import type {KnownBugs} from './known-bug.ts';
 const lacking = (what: string): string => `The model has no ${what}.`;
 
 export const PROCESS_BUGS: KnownBugs = {
+  '13553': {
+    title: 'A header client-api-version that is not UTF-8 ends the member',
+    releases: '3.4-3.5',
+    mayBeOlder: true,
+    affects: 'Members whose client port gets such a call of gRPC. clientv3 never sends it.',
+    workaround: 'Upgrade to 3.6, or let only trusted clients reach the port.',
+    story: 'The header becomes a label of a metric, and the library of Prometheus panics at it. 3.6 checks it first.',
+    sources: '#13553 #13560; etcdserver/api/v3rpc/interceptor.go: newUnaryInterceptor',
+    notShown: lacking('labels from headers'),
+    onBinaries: {plan: 'api-version-not-utf8-13553', rule: 'member-exited', says: 'label value'},
+  },
   '20716': {
     title: 'A member stops handing over locks after many waiters have given up together',
     releases: '3.4-',
@@ -104,6 +115,20 @@ export const PROCESS_BUGS: KnownBugs = {
     onBinaries: {plan: 'mirror-drops-prefix-22422', rule: 'tool-answer-wrong', says: 'make-mirror', triggers: []},
     isOpen: true,
   },
+  '22618': {
+    title: 'The module cache never becomes ready again after its watch was compacted',
+    releases: '3.7-',
+    isOfNewFeature: true,
+    affects:
+      'Programs whose cache has lost its connection while the store was compacted. Its reads and watches then wait.',
+    workaround: 'Make a new cache if Ready stays false.',
+    story:
+      'The first response of the new watch empties the cache of its watchers, and so stops the one that feeds the cache.',
+    sources: '#22614 #22618 #22619; cache/cache.go: watch',
+    notShown: lacking('real client'),
+    onBinaries: {plan: 'cache-stays-unready-22618', rule: 'cache-not-ready'},
+    isOpen: true,
+  },
   '22697': {
     title: 'grpc-proxy skips events of a watch that is catching up',
     releases: '3.6-',
@@ -165,6 +190,23 @@ export const PROCESS_BUGS: KnownBugs = {
     onBinaries: {plan: 'saved-snapshot-not-durable-23016', rule: 'tool-success-not-durable', says: 'snapshot save'},
     isOpen: true,
   },
+  '23178': {
+    title: 'The module cache ignores WithKeysOnly',
+    releases: '3.7-',
+    isOfNewFeature: true,
+    affects: 'Programs that read through the cache with that option. They get the values too, and no error.',
+    workaround: 'Ignore the values, or send that read to a member.',
+    story: 'The cache rejects the options that it does not support, and this one is missing from its list.',
+    sources: '#23178; cache/cache.go: validateGet',
+    notShown: lacking('real client'),
+    onBinaries: {
+      plan: 'cache-ignores-keys-only-23178',
+      rule: 'response-does-not-fit',
+      says: 'value',
+      triggers: [{rpc: 'KV/Range', field: ['keys_only']}],
+    },
+    isOpen: true,
+  },
   '23207': {
     title: 'The package leasing executes a write twice',
     releases: '3.6-',
@@ -175,6 +217,19 @@ export const PROCESS_BUGS: KnownBugs = {
     sources: '#23207; client/v3/leasing/kv.go: put, delete',
     notShown: lacking('real client'),
     onBinaries: {plan: 'leasing-writes-twice-23207', rule: 'package-write-repeated', says: 'leasing'},
+    isOpen: true,
+  },
+  '23227': {
+    title: 'The resolver of the package naming keeps old endpoints after a compaction',
+    releases: '3.6-',
+    mayBeOlder: true,
+    affects:
+      'Programs that find a gRPC service through etcd, and reconnect after the revision of their watch was compacted.',
+    workaround: 'Create the connection to the service again after an outage of etcd.',
+    story: 'The manager of the endpoints closes its channel at an error of the watch, and nothing lists them again.',
+    sources: '#23223 #23227; client/v3/naming/endpoints/endpoints_impl.go: watch',
+    notShown: lacking('real client'),
+    onBinaries: {plan: 'resolver-stays-stale-23227', rule: 'endpoints-not-updated', says: 'resolver'},
     isOpen: true,
   },
   '23236': {

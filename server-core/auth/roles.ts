@@ -56,7 +56,7 @@ export function deleteRole(state: AuthState, {role}: AuthRoleDeleteRequest): Rpc
 /** RoleGrantPermission: an existing range gets the new type, a new one is inserted in the order of keys. */
 export function grantPermission(state: AuthState, request: AuthRoleGrantPermissionRequest): RpcError | undefined {
   const {perm} = request;
-  const {checksPermissionRange, refusesMissingPermission, sort} = state.behaviours;
+  const {checksPermissionRange, findsOnlyFirstRange, refusesMissingPermission, sort} = state.behaviours;
   if (perm === undefined && refusesMissingPermission) return ERR_PERMISSION_NOT_GIVEN;
   if (checksPermissionRange && !isValidPermissionRange(perm?.key ?? '', perm?.rangeEnd ?? '')) {
     return ERR_INVALID_AUTH_MGMT;
@@ -67,9 +67,8 @@ export function grantPermission(state: AuthState, request: AuthRoleGrantPermissi
   const {key, rangeEnd} = granted;
   if (!checksPermissionRange && !isValidPermissionRange(key, rangeEnd)) state.env.act?.('15294', {key, rangeEnd});
   const permissions = [...role.keyPermission];
-  const place = searchPermissions(permissions, granted);
-  const at = permissions[place];
-  if (at !== undefined && at.key === granted.key && at.rangeEnd === granted.rangeEnd) permissions[place] = granted;
+  const place = permissions.findIndex((one) => one.key === key && (findsOnlyFirstRange || one.rangeEnd === rangeEnd));
+  if (permissions[place]?.rangeEnd === rangeEnd) permissions[place] = granted;
   else {
     permissions.push(granted);
     sortLikeGo(permissions, isKeyLess, sort);
@@ -91,15 +90,3 @@ export function revokePermission(state: AuthState, request: AuthRoleRevokePermis
 }
 
 const isKeyLess = (a: Permission, b: Permission): boolean => a.key < b.key;
-
-/** The first place whose key is not before the granted one; a second range of the same key is not found by it, as in etcd. */
-function searchPermissions(permissions: readonly Permission[], granted: Permission): number {
-  let low = 0;
-  let high = permissions.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((permissions[middle]?.key ?? '') >= granted.key) high = middle;
-    else low = middle + 1;
-  }
-  return low;
-}

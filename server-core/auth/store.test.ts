@@ -141,12 +141,15 @@ describe.each(ALL)('users and roles of %s', (release) => {
     expect(may()).toBe('PermissionDenied etcdserver: permission denied');
   });
 
-  test('a second range of one key is not found when it is granted again, and is there twice', () => {
-    const server = new TestServer(release);
+  test.each([
+    ['', ['b', 'c', 'c']],
+    ['+21845', ['b', 'c']],
+  ])('a second range of one key is there twice after another grant, unless #21845 is fixed: "%s"', (fix, ends) => {
+    const server = new TestServer(release + fix);
     expectOk(finish(server.api.roleAdd({name: 'r'}, undefined)));
     for (const end of ['b', 'c', 'c']) server.grant('r', ['read', 'a', end]);
     const {perm} = expectOk(finish(server.api.roleGet({role: 'r'}, undefined)));
-    expect(perm.map(({rangeEnd}) => rangeEnd)).toEqual(['b', 'c', 'c']);
+    expect(perm.map(({rangeEnd}) => rangeEnd)).toEqual(ends);
     expectOk(finish(server.api.roleRevokePermission({role: 'r', key: 'a', rangeEnd: 'c'}, undefined)));
     expect(expectOk(finish(server.api.roleGet({role: 'r'}, undefined))).perm).toHaveLength(1);
   });

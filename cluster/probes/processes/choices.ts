@@ -39,6 +39,7 @@ export const LAST_TESTS = [
   'silent-leader',
   'new-api',
   'proxy-cache',
+  'reduction',
 ] as const;
 export type LastTestName = (typeof LAST_TESTS)[number];
 

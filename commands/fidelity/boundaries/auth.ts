@@ -195,6 +195,7 @@ export const AUTH_PROBES: Probes<typeof AUTH_CHANGES> = {
       return call('Auth/RoleGrantPermission', {name: 'r', perm: {type: 'read', key: 'x', rangeEnd: 'b'}});
     },
   },
+  findsOnlyFirstRange: {notShown: 'every release has it; the last test reduction shows it on binaries'},
   adminPassesLeasePuts: {
     ...SIGNED,
     show: async (context) => {

@@ -28,6 +28,11 @@ export const AGREEMENT_RULES = {
     ({member, call}: Names<'member' | 'call'>) =>
       `a watch at ${member} received a write that was made a second after ${call} had taken its user's permission away`,
   ),
+  'permission-not-reduced': titled(
+    'A permission that was reduced still allows a write',
+    ({member, count}: Names<'member'> & Numbers<'count'>) =>
+      `${member} accepted a put, although each of the ${count} ranges of its user's role had been granted again for reading only`,
+  ),
   'compacted-watch-remains': titled(
     'A compacted watch blocks the progress of its stream',
     ({member}: Names<'member'>) =>

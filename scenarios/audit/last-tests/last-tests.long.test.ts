@@ -7,7 +7,10 @@ import {findCurrentBinaries, findRealBinaries} from '../../../base/testing/outsi
 import {apiOf, unknownNamesIn} from '../../../cluster/engines/binary/api-schema.ts';
 import {findBuilds} from '../../../cluster/engines/binary/find-builds.ts';
 import {missingSymbolsOf} from '../../../cluster/engines/binary/missing-symbols.ts';
+import {LAST_TESTS, TOOL_TESTS} from '../../../cluster/probes/processes/choices.ts';
 import {onBuilds} from '../../../history/engine.ts';
+import {buildOverride} from '../../../history/overrides.ts';
+import {planOf} from '../../run-scenario.ts';
 import {runStored} from '../../testing/plans.ts';
 
 const FOLDERS = {'3.5.16': findRealBinaries().get('3.5.16'), '3.7.5': findCurrentBinaries().get('3.7.5')};
@@ -50,10 +53,13 @@ describe.runIf(FOLDERS['3.5.16'] && FOLDERS['3.7.5'])('the last test of a run', 
     ['#22542', '3.5.16', 'txn', 'tool-crashed: etcdctl txn'],
     ['#23013', '3.5.16', 'encodings', 'answers-disagree: a field with its default value is like an absent one'],
     ['#23086', '3.5.16', 'extra-argument', 'tool-ignores-argument'],
+    ['#22396', '3.7.5', 'flag-edges', 'tool-answer-wrong: etcd --auto-compaction-retention'],
+    ['#22398', '3.7.5', 'proxy-cache', 'answers-disagree: grpc-proxy forgets what a write through it has changed'],
     ['#22422', '3.7.5', 'mirror', 'tool-answer-wrong: etcdctl make-mirror'],
     ['#22845', '3.7.5', 'restore', 'tool-answer-wrong: etcdutl snapshot restore'],
     ['#22898', '3.7.5', 'permission', 'tool-answer-wrong: etcdctl role grant-permission'],
     ['#23016', '3.7.5', 'save', 'tool-success-not-durable: etcdctl snapshot save'],
+    ['#23110', '3.7.5', 'ranges', 'answers-disagree: a limit that cuts nothing is like none'],
     ['#23162', '3.7.5', 'revocation', 'watch-outlives-permission'],
     ['#23213', '3.7.5', 'ranges', 'answers-disagree: RangeStream gives what Range gives'],
     ['#23214', '3.7.5', 'compacted-watch', 'compacted-watch-remains'],
@@ -74,6 +80,17 @@ describe.runIf(FOLDERS['3.5.16'] && FOLDERS['3.7.5'])('the last test of a run', 
     expect(namesIn(run('3.5.16', 'silent-leader', 1, {memberCount: 3}))).toEqual(['reaction-late: an inactive peer']);
     const fixed = run('3.7.5', 'silent-leader', 1, {memberCount: 3});
     expect([namesIn(fixed), isTested(fixed)]).toEqual([[], true]);
+  });
+
+  test('the scenario last-tests makes each test within some seeds, and none that the build cannot have', () => {
+    const testsOf = (folder) => {
+      const overrides = [buildOverride('3.7.5', buildsIn(folder)['3.7.5'])];
+      const plans = Array.from({length: 55}, (_, seed) => planOf('last-tests', {seed, overrides}));
+      return new Set(plans.map(({examination}) => examination.last.test));
+    };
+    const known = new Set(LAST_TESTS.filter((name) => name !== 'new-api'));
+    expect(testsOf(FOLDERS['3.7.5'])).toEqual(known);
+    expect(testsOf(withRenamed('no such text', ''))).toEqual(known.difference(new Set(TOOL_TESTS)));
   });
 
   test('is listed as left out if the build has no tools', () => {

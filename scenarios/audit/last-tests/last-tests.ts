@@ -18,7 +18,7 @@ import {lookForSecrets} from '../tools/secrets.ts';
 import {compareEncodings, compareRanges} from './agreement.ts';
 import {requestProgressAfterCompaction} from './compacted-watch.ts';
 import {sendNewApi} from './new-api.ts';
-import {revokeWhileWatching, waitForTwoLocks} from './permissions.ts';
+import {reducePermissions, revokeWhileWatching, waitForTwoLocks} from './permissions.ts';
 import {readAfterWritesThroughProxy} from './proxy-cache.ts';
 import {silenceLeader} from './silent-peer.ts';
 
@@ -50,6 +50,7 @@ const TESTS: Readonly<Record<LastTestName, LastTest>> = {
   encodings: compareEncodings,
   'compacted-watch': requestProgressAfterCompaction,
   revocation: revokeWhileWatching,
+  reduction: reducePermissions,
   'two-locks': waitForTwoLocks,
   'silent-leader': silenceLeader,
   'new-api': sendNewApi,

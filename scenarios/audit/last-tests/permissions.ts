@@ -1,4 +1,4 @@
-// scenarios/audit/last-tests/permissions.ts: a call that lasts has the permissions that its own user has now. Source: etcd
+// scenarios/audit/last-tests/permissions.ts: a call has the permissions that its own user has now. Source: etcd
 // documentation, "Role-based access control".
 
 import {after, type Fiber, select} from '../../../base/env/fiber.ts';
@@ -62,6 +62,21 @@ export function* revokeWhileWatching(auditor: AuditorAfterRun, random: Random): 
   const response = next.kind === 'event' && next.value.kind === 'message' ? next.value.message : undefined;
   if (((response as WatchResponse | undefined)?.events.length ?? 0) > 0)
     auditor.report(finding('watch-outlives-permission', {member, call: rpc}));
+}
+
+/** A role has several ranges with the same key. Each is granted again, for reading only. */
+export function* reducePermissions(auditor: AuditorAfterRun, random: Random): Fiber<void> {
+  const {stopped: member} = auditor;
+  const name = 'reader';
+  const key = prefixOf(name);
+  const ends = [`etcdsim/${name}0`, ...random.shuffle(['', `${key}z`, '\0']).slice(0, random.between(1, 2))];
+  yield* auditor.enableAuth();
+  yield* addUser(auditor, name);
+  for (const type of ['readwrite', 'read'])
+    for (const rangeEnd of random.shuffle(ends))
+      yield* auditor.ask('Auth/RoleGrantPermission', {name, perm: {type, key, rangeEnd}}, {member});
+  const result = yield* auditor.answer(callTo('KV/Put', {key}), yield* logIn(auditor, name));
+  if (result.kind === 'ok') auditor.report(finding('permission-not-reduced', {member, count: ends.length}));
 }
 
 /** Root holds two locks, and for each a user waits who may use only that one. */

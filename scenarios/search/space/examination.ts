@@ -28,7 +28,7 @@ function withMeasuredGroup({requests = [], through, cluster}: Plan, random: Rand
 }
 
 /** Those that draw among all subcommands or flags need more runs than the others. */
-const REPEATED: readonly LastTestName[] = ['options', 'timeout', 'timeout', 'flag-edges', 'extra-argument'];
+const REPEATED: readonly LastTestName[] = ['options', 'timeout', 'flag-edges', 'extra-argument'];
 
 /** Each as often as it should be made. */
 export const WEIGHTED_LAST_TESTS: readonly LastTestName[] = [...LAST_TESTS, ...REPEATED];

@@ -212,6 +212,13 @@ export const AUTH_CHANGES = {
     since: '3.4.25+, 3.5.8+, 3.6-',
     notice: {kind: 'clients', gained: 'Permissions for empty keys and inverted ranges are rejected.'},
   },
+  findsOnlyFirstRange: {
+    what: 'If several ranges of a role have the same key, a new grant replaces only the first. Another one also keeps its old type.',
+    see: 'grant two ranges of one key, and then the second one again',
+    where: 'auth/store.go: RoleGrantPermission',
+    ids: '#21845',
+    bugIn: '3.0-',
+  },
   adminPassesLeasePuts: {
     what: 'A put with a lease by an admin is not checked for each key of the lease.',
     see: 'put with a lease and a JWT from before a change of users',
