@@ -31,6 +31,7 @@ import {ElfFile} from './executable/elf-file.ts';
 import {hasRaceDetector, needsClockJitter} from './executable/go-build.ts';
 import {tableOf} from './executable/go-table.ts';
 import {setIntegers} from './executable/go-variables.ts';
+import {FATAL_EXIT, FatalError} from './go-runtime/fatal-error.ts';
 import {GoMonitor} from './go-runtime/go-monitor.ts';
 import {dumpGoroutines} from './go-runtime/goroutine-dump.ts';
 import {meterCall, meteredEnvironment} from './go-runtime/metering.ts';
@@ -203,6 +204,7 @@ class SupervisedProcess implements Supervision {
     this.clock = new ProcessClock(env.clock, this.memory.clockPage, entropy, spec.hasCoarseClock === true);
     this.tickPhaseUs = isSteady ? env.random.below(TICK_US) : 0;
     this.monitor = new GoMonitor(machine.kernel, isSteady && spec.savesWakeUps === true);
+    const fatalError = new FatalError();
     const output = new Output((text) => {
       this.digest.text(text);
       this.suspectedLimit ??= limitBehind(text);
@@ -210,7 +212,9 @@ class SupervisedProcess implements Supervision {
       if (failpoint !== undefined) return env.failpoints.armed ? env.failpoints.hit(failpoint) : undefined;
       spec.output(text);
       machine.log.reader?.(text);
-      return machine.log.wait();
+      if (!fatalError.endsWith(text)) return machine.log.wait();
+      this.end(FATAL_EXIT);
+      return undefined;
     });
     const input = spec.input === undefined ? new Descriptor() : new GivenFile('/dev/stdin', Buffer.from(spec.input));
     this.descriptors = [input, output, output];

@@ -71,6 +71,12 @@ describe.runIf(go !== undefined)('a program of the newest Go', () => {
     expect(runProgram({path: memory}).output).toBe('found 2000 2000 2000 2000\ncollections 0\n');
   });
 
+  test('ends soon after a fatal error, however many goroutines it has', () => {
+    const {output, how} = runProgram({path: build('deadlock.go')});
+    expect([how, output.split('\n')[0]]).toEqual(['panic', 'fatal error: all goroutines are asleep - deadlock!']);
+    expect(output.split('\n').length).toBeLessThan(4_000);
+  });
+
   test('has its allocations counted', () => {
     expect(runProgram({path: memory, isMetered: true}).objects?.['main.allocate']).toEqual({
       allocated: 300,
