@@ -73,9 +73,9 @@ function limitsToLower(spec: CampaignSpec, run: RunKey): readonly Limit[] {
 }
 
 /** A new build begins with short runs. They find its frequent causes sooner, and experiments and the baseline repeat those runs. */
-function stretchesOf(spec: CampaignSpec, run: RunKey): Pick<Recipe, 'stretchCount'> {
+function mayBeLong(spec: CampaignSpec, run: RunKey): boolean {
   const isFree = spec.limits.takesTurns === true && (isUnchanged(spec) || !isBeginning(spec, run));
-  return isFree && roundOf(spec, run) % SHORT_ONE_IN !== 0 ? {stretchCount: STRETCH_COUNT} : {};
+  return isFree && roundOf(spec, run) % SHORT_ONE_IN !== 0;
 }
 
 /** The change may be in what triggers a listed bug, so its runs avoid nothing. */
@@ -233,10 +233,12 @@ export class CampaignJobs {
     const round = roundOf(spec, run);
     const aim = round % 8 < eighths && isBeginning(spec, run) ? all[Math.floor(round / 2) % all.length] : undefined;
     if (aim !== undefined) return {seed, through: {program: aim.program, package: aim.package}};
-    const recipeOf = (attempt: number): Recipe => ({
-      seed: attempt === 0 ? seed : hashText(`${seed} ${attempt}`) >>> 0,
-      ...stretchesOf(spec, run),
-    });
+    const recipeOf = (attempt: number): Recipe => {
+      const short = {seed: attempt === 0 ? seed : hashText(`${seed} ${attempt}`) >>> 0};
+      // Half of the runs through a client or proxy fail, and it takes up to four more runs to tell whose bug that is.
+      const isLong = mayBeLong(spec, run) && this.planOf(short, job).through === undefined;
+      return isLong ? {...short, stretchCount: STRETCH_COUNT} : short;
+    };
     return recipeOf(attemptWithout(avoidedBy(spec, run), (attempt) => this.planOf(recipeOf(attempt), job)));
   }
 }
