@@ -163,3 +163,8 @@ test('a later generation can have inherited users, also if no key was ever writt
   expect(checkRun({operations: [], calls, earlier: [{untilUs: 10}]})).toEqual([]);
   expect(checkRun({operations: [], calls})).toMatchObject([{rule: 'wrong-auth-answer'}]);
 });
+
+test('each generation knows that its callers went through a client, which has tokens of its own', () => {
+  const through = {through: 'clientv3', firstCallerThrough: 5_000};
+  expect(splitByGeneration({operations: [], earlier: [{untilUs: 100}], ...through})).toMatchObject([through, through]);
+});

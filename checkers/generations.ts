@@ -39,6 +39,8 @@ export function splitByGeneration({earlier = [], ...evidence}: RunEvidence): Run
       databaseRooms,
       tokenTtlUs,
       withoutExcuses: evidence.withoutExcuses,
+      through: evidence.through,
+      firstCallerThrough: evidence.firstCallerThrough,
       operations: operations.flatMap((operation) => operationWithin(operation, span)),
       watches: watches.flatMap((watch) => watchWithin(watch, span)),
       leases: leases?.flatMap((lease) => leaseWithin(lease, span)),
