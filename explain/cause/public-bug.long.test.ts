@@ -16,6 +16,8 @@ import {publicBugOf, publicPlanOf, showsPublicBug, symptomsOfPlan} from './publi
 
 const builds = {'3.6.18': await findBuildWithDriver('3.6.18'), '3.7.5': await findBuildWithDriver('3.7.5')};
 const WITH_PLAN = [...KNOWN_BUGS].filter(([, bug]) => bug.onBinaries !== undefined);
+/** That module is only in a checkout of etcd, and the drivers of these releases are built without one. */
+const needsCache = (id) => publicPlanOf(id).through?.flags?.package === 'cache';
 
 test('a build that crashes at its start does not have each bug whose plan ends a member', () => {
   const exit = (error) => ({check: 'panic', rule: 'member-exited', message: '', error});
@@ -24,12 +26,21 @@ test('a build that crashes at its start does not have each bug whose plan ends a
 });
 
 describe.skipIf(Object.values(builds).includes(undefined))('on a supported release', () => {
-  test.each(WITH_PLAN)('the plan of %s fails if the release has that bug', (id, {releases}) => {
-    for (const [release, build] of Object.entries(builds))
-      expect([release, symptomsOfPlan(id, release, build).length > 0]).toEqual([
-        release,
-        releasesIn(releases, id).includes(release),
-      ]);
+  test.each(WITH_PLAN.filter(([id]) => !needsCache(id)))(
+    'the plan of %s fails if the release has that bug',
+    (id, {releases}) => {
+      for (const [release, build] of Object.entries(builds))
+        expect([release, symptomsOfPlan(id, release, build).length > 0]).toEqual([
+          release,
+          releasesIn(releases, id).includes(release),
+        ]);
+    },
+  );
+
+  test('a build without the module cache is not said to have its bugs', () => {
+    const ids = WITH_PLAN.map(([id]) => id).filter(needsCache);
+    expect(ids).toEqual(['22618', '23178']);
+    expect(ids.flatMap((id) => symptomsOfPlan(id, '3.7.5', builds['3.7.5']))).toEqual([]);
   });
 
   test('two panics that are under way together are both reported', () => {

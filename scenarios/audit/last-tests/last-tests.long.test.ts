@@ -30,7 +30,7 @@ function run(release, name, pick, {memberCount = 1, folder = FOLDERS[release]} =
 
 const namesIn = ({findings, warnings = []}) =>
   [...findings, ...warnings].map(({rule, detail}) => [rule, detail ?? []].flat().join(': '));
-const isTested = ({leftOut}) => leftOut.every(({name}) => name !== 'last-test');
+const isTested = ({leftOut}) => leftOut.every(({name}) => name !== 'last-test' && name !== 'processes');
 
 function firstPickWith(release, name, expected, options) {
   for (let pick = 1; pick <= 40; pick++) if (namesIn(run(release, name, pick, options)).includes(expected)) return pick;
@@ -68,7 +68,7 @@ describe.runIf(FOLDERS['3.5.16'] && FOLDERS['3.7.5'])('the last test of a run', 
     expect(firstPickWith(release, name, expected)).toBeDefined();
   });
 
-  test.each(['options', 'get', 'txn', 'damaged-backup', 'defrag', 'secrets', 'encodings'])(
+  test.each(['options', 'get', 'txn', 'damaged-backup', 'defrag', 'secrets', 'encodings', 'flag-edges'])(
     '"%s" passes on a current release',
     (name) => {
       const record = run('3.7.5', name, 2);

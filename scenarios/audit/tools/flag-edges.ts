@@ -10,8 +10,8 @@ import type {Bench, Started} from './bench.ts';
 
 const HOST = 'edge';
 const START_US = 2 * SECOND_US;
-/** A periodic task needs several rounds before it acts. */
-const ROUND = {count: 14, pausedUs: 600 * SECOND_US, runningUs: 20_000} as const;
+/** A periodic task needs several rounds before it acts. All of them must fit into the time limit of the examination. */
+const ROUND = {count: 13, pausedUs: 310 * SECOND_US, runningUs: 20_000} as const;
 
 /** etcd's help is written by hand. It has the default in quotes after the flag. */
 const NUMERIC_FLAG = /^ {2}--([\w-]+) +'?(\d+(?:\.\d+)?(?:ms|s|m|h)?(?:\d+[ms])*)'?$/gm;
@@ -49,17 +49,17 @@ function* keepsHistory(bench: Bench, {tool, line}: Started): Fiber<void> {
   for (const resume of resumes) resume();
   const {output} = yield* run('get', 'a', '--rev=2');
   if (output.includes(ERR_COMPACTED.message))
-    bench.report(finding('tool-answer-wrong', {tool, line, got: 'a compaction within three hours', expected: 'none'}));
+    bench.report(finding('tool-answer-wrong', {tool, line, got: 'a compaction after about an hour', expected: 'none'}));
 }
 
-function* startWith(bench: Bench, flag: string, value: string): Fiber<void> {
+function* startWith(bench: Bench, flag: string, value: string, use?: typeof keepsHistory): Fiber<void> {
   const {env} = bench.auditor;
   const {disk} = bench.guests.machine(HOST);
   const started = bench.start({program: 'etcd', words: [], args: [...ARGUMENTS, `--${flag}=${value}`], host: HOST});
   const named = {...started, tool: `etcd --${flag}`, line: `etcd --${flag}=${value}`};
   const {serves, ended} = started.guest;
   yield* select(env, {serves, ended, late: after(env.clock, START_US)});
-  if (serves.ready() && LARGE.includes(value)) yield* keepsHistory(bench, named);
+  if (serves.ready() && use !== undefined) yield* use(bench, named);
   // A period of a nanosecond would make it busy without end.
   yield* bench.awaitEnd(named, 1);
   bench.reportCrash(named);
@@ -75,5 +75,5 @@ export function* startWithEdgeValues(bench: Bench): Fiber<void> {
   yield* startWith(bench, any[1] ?? '', random.pick(isDuration(any) ? DURATIONS : [...SMALL, ...LARGE]));
   // Few flags give a time as a plain number, and only those are multiplied by a unit.
   const [time] = random.shuffle(flags.filter((one) => !isDuration(one) && TIME_NAME.test(one[1] ?? '')));
-  if (time !== undefined) yield* startWith(bench, time[1] ?? '', random.pick(WRAPPING));
+  if (time !== undefined) yield* startWith(bench, time[1] ?? '', random.pick(WRAPPING), keepsHistory);
 }
