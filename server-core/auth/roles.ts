@@ -70,6 +70,8 @@ export function grantPermission(state: AuthState, request: AuthRoleGrantPermissi
   const place = permissions.findIndex((one) => one.key === key && (findsOnlyFirstRange || one.rangeEnd === rangeEnd));
   if (permissions[place]?.rangeEnd === rangeEnd) permissions[place] = granted;
   else {
+    if (permissions.some((one) => one.key === key && one.rangeEnd === rangeEnd))
+      state.env.act?.('21845', {key, rangeEnd});
     permissions.push(granted);
     sortLikeGo(permissions, isKeyLess, sort);
   }

@@ -69,6 +69,9 @@ export const AUTH_ACTS: ActRules = {
   14931: {
     say: ({member}) => `${member} exits at a signed JWT that has no user name or no revision`,
   },
+  21845: {
+    say: ({member, keys}) => `${member} adds a second permission for ${keys}, and keeps the old one`,
+  },
   15294: {
     say: ({member, keys}) => `${member} stores a permission for ${keys}, although that range is empty`,
   },
