@@ -18,14 +18,16 @@ import {inTurn} from '../turns.ts';
 const NAME = 'last-tests';
 /** The first with etcdutl. */
 const FIRST_RELEASE = '3.5.0';
+/** The others keep a quorum while the leader is silent. */
+const WITH_PEERS = 3;
 /** For an election and a write. */
 const SAFETY_US = SECOND_US;
 
-function testsFor(release: string, engine: Engine, memberCount: number | undefined): LastTestName[] {
+function testsFor(release: string, engine: Engine, memberCount = WITH_PEERS): LastTestName[] {
   const lacking: LastTestName[] = [
     ...(canRestore({releases: [release], engine}) ? [] : TOOL_TESTS),
     ...(hasNewRequests(engine) ? [] : (['new-api'] as const)),
-    ...(memberCount === 1 ? (['silent-leader'] as const) : []),
+    ...(memberCount < WITH_PEERS ? (['silent-leader'] as const) : []),
   ];
   return WEIGHTED_LAST_TESTS.filter((test) => !lacking.includes(test));
 }
@@ -35,7 +37,7 @@ function plansFor(choice: DrawChoice): fc.Arbitrary<Plan> {
   const test = inTurn(turn, testsFor(release, engine, choice.memberCount));
   const parts = {
     scenario: NAME,
-    memberCounts: [test === 'silent-leader' ? 3 : 1],
+    memberCounts: [test === 'silent-leader' ? WITH_PEERS : 1],
     safetyUs: SAFETY_US,
     faults: fc.constant<Plan['faults']>([]),
   };
