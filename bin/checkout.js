@@ -47,5 +47,5 @@ function useBundleFor(url) {
   });
 }
 
-// As the program of a thread or of a process (starterOf() in base/host/pool.ts).
+// As the program of a thread or of a process (starterOf() in base/host/running-worker.ts).
 if (!isMainThread || process.argv[1] === fileURLToPath(import.meta.url)) await load(process.argv[2]);

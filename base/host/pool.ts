@@ -1,14 +1,12 @@
 // base/host/pool.ts: the threads of every command that makes many runs. Their program calls serve() of pool-worker.ts.
 // Guarantee: every input is answered or rejected, also if its thread crashes, runs out of memory, or loops in one event. The others continue.
-import {fork} from 'node:child_process';
 import {availableParallelism} from 'node:os';
-import {Worker} from 'node:worker_threads';
 import {InputError} from '../input-error.ts';
 import {printable} from '../printable.ts';
 import {hasRoomForThreads} from './address-space.ts';
-import {watchEvents} from './endless-event.ts';
 import {memoryMb} from './memory.ts';
 import type {WorkerAnswer} from './pool-worker.ts';
+import {RunningWorker, type WorkerKind} from './running-worker.ts';
 
 export interface PoolOptions<Input> {
   /** See workerNamed(). */
@@ -28,10 +26,6 @@ export interface PoolOptions<Input> {
 /** The program `name`.ts in the folder of a module. tools/build.ts makes a file of each source whose name ends with `worker.ts`. */
 export const workerNamed = (name: string, moduleUrl: string): URL =>
   new URL(`./${name}.${moduleUrl.endsWith('.ts') ? 'ts' : 'js'}`, moduleUrl);
-
-/** The file that Node starts for such a program, whose URL must be its first argument. */
-export const starterOf = (program: URL): URL =>
-  program.pathname.endsWith('.ts') ? new URL('../../bin/checkout.js', import.meta.url) : program;
 
 /** An input has no output. If its thread crashed, `cause` is the reason. */
 export class NoAnswer extends Error {
@@ -58,16 +52,18 @@ interface Request<Input, Output> {
 /** The other threads have work during one long run. Their outputs wait in memory until it ends. */
 export const AHEAD_PER_THREAD = 8;
 
+/** The program of each pool that has had an input, and is not closed. */
+const inUse = new Map<object, URL>();
+
 /** Call close() at the end. */
 export class Pool<Input, Output> {
   private readonly options: PoolOptions<Input>;
   private readonly waiting: Request<Input, Output>[] = [];
-  private readonly idle: RunningWorker[] = [];
   /** Each ends its input without an output. */
   private readonly busy = new Map<RunningWorker, (why: NoAnswer['why'], cause?: unknown) => void>();
-  private readonly answered = new Map<RunningWorker, (answer: WorkerAnswer<Output>) => void>();
   private readonly ending: Promise<unknown>[] = [];
   private closing: Promise<unknown> | undefined;
+  private hasRoomForThreads: boolean | undefined;
 
   constructor(options: PoolOptions<Input>) {
     this.options = options;
@@ -112,10 +108,14 @@ export class Pool<Input, Output> {
     }
   }
 
-  /** Ends the threads immediately. */
+  /** Ends the threads immediately. Idle ones stay as long as another pool uses their program. */
   async close(): Promise<void> {
     if (this.closing === undefined) {
-      this.closing = Promise.all([...this.idle, ...this.busy.keys()].map((worker) => worker.end()));
+      const {program} = this.options;
+      inUse.delete(this);
+      const isNeeded = inUse.values().some(({href}) => href === program.href);
+      const idle = isNeeded ? [] : RunningWorker.idleWith(program);
+      this.closing = Promise.all([...idle, ...this.busy.keys()].map((worker) => worker.end()));
       for (const fail of [...this.busy.values()]) fail('abandoned');
       this.startWaiting();
     }
@@ -140,104 +140,42 @@ export class Pool<Input, Output> {
   }
 
   private start({input, abandon, resolve, reject}: Request<Input, Output>): void {
-    const worker = this.idle.pop() ?? this.newWorker(input);
+    inUse.set(this, this.options.program);
+    const worker = RunningWorker.ofKind(this.kindFor(input));
     const startedMs = performance.now();
-    const end = (): void => {
-      this.ending.push(worker.end());
-      this.busy.get(worker)?.('abandoned');
-    };
-    abandon?.addEventListener('abort', end);
     const release = (): void => {
       abandon?.removeEventListener('abort', end);
       this.busy.delete(worker);
-      this.answered.delete(worker);
       this.startWaiting();
     };
-    this.busy.set(worker, (why, cause) => {
+    const fail = (why: NoAnswer['why'], cause?: unknown): void => {
       reject(new NoAnswer(why, (performance.now() - startedMs) / 1000, cause));
       release();
-    });
-    this.answered.set(worker, (answer) => {
+    };
+    const end = (): void => {
+      this.ending.push(worker.end());
+      fail('abandoned');
+    };
+    const answered = (message: unknown): void => {
+      const answer = message as WorkerAnswer<Output>;
       if (answer.kind === 'result') resolve(answer.result);
       else reject(new InputError(answer.message));
-      this.idle.push(worker);
       release();
-    });
-    worker.post(input);
+    };
+    abandon?.addEventListener('abort', end);
+    this.busy.set(worker, fail);
+    worker.post(input, {answered, crashed: (error) => fail('crashed', error)});
   }
 
-  private newWorker(input: Input): RunningWorker {
-    const {
-      program,
-      threadCount,
-      heapMbMax = heapMbPerThread(threadCount),
-      eventSecondsMax,
-      needsProcess,
-    } = this.options;
+  private kindFor(input: Input): WorkerKind {
+    const {program, threadCount, eventSecondsMax, needsProcess} = this.options;
+    const {heapMbMax = heapMbPerThread(threadCount)} = this.options;
     // Each process has the limit on addresses for itself.
-    const isProcess = needsProcess?.(input) === true || !hasRoomForThreads(threadCount);
-    const worker: RunningWorker = (isProcess ? startProcess : startThread)(
-      program,
-      {heapMbMax, eventSecondsMax},
-      (answer) => this.answered.get(worker)?.(answer as WorkerAnswer<Output>),
-      (error) => {
-        if (this.idle.includes(worker)) this.idle.splice(this.idle.indexOf(worker), 1);
-        this.busy.get(worker)?.('crashed', error);
-      },
-    );
-    return worker;
+    this.hasRoomForThreads ??= hasRoomForThreads(threadCount);
+    const isProcess = needsProcess?.(input) === true || !this.hasRoomForThreads;
+    return {program, isProcess, heapMbMax, eventSecondsMax};
   }
 }
-
-/** A thread or a process. */
-interface RunningWorker {
-  readonly post: (input: unknown) => void;
-  readonly end: () => Promise<unknown>;
-}
-type StartWorker = (
-  program: URL,
-  limits: {readonly heapMbMax: number; readonly eventSecondsMax: number | undefined},
-  answered: (answer: unknown) => void,
-  crashed: (error: unknown) => void,
-) => RunningWorker;
-
-const startThread: StartWorker = (program, {heapMbMax, eventSecondsMax}, answered, crashed) => {
-  const events = watchEvents((error) => {
-    crashed(error);
-    void thread.terminate();
-  }, eventSecondsMax);
-  const thread = new Worker(starterOf(program), {
-    argv: [program.href],
-    workerData: events.shared,
-    resourceLimits: {maxOldGenerationSizeMb: heapMbMax},
-  });
-  thread.on('exit', events.stop);
-  thread.on('message', answered);
-  thread.on('error', crashed);
-  thread.on('exit', (code) => crashed(new Error(`the worker thread exited unexpectedly with code ${code}`)));
-  return {post: (input) => thread.postMessage(input), end: () => thread.terminate()};
-};
-
-/**
- * For jobs with real clusters. A thread that had HTTP/2 connections sometimes never ends, and then the program cannot exit either: Node 26 spins
- * in Environment::CleanupHandles.
- */
-const startProcess: StartWorker = (program, {heapMbMax}, answered, crashed) => {
-  const execArgv = [...process.execArgv, `--max-old-space-size=${heapMbMax}`];
-  // In a process group of its own: Ctrl-C reaches only this process, which decides what it means.
-  const child = fork(program, {execArgv, serialization: 'advanced', detached: true});
-  const ended = new Promise((resolve) => child.on('exit', resolve));
-  child.on('message', answered);
-  child.on('error', crashed);
-  child.on('exit', (code, signal) =>
-    crashed(new Error(`the worker process exited unexpectedly with ${signal ?? code}`)),
-  );
-  const end = () => {
-    child.kill('SIGKILL');
-    return ended;
-  };
-  return {post: (input) => void child.send(input as object), end};
-};
 
 /** An equal part of the memory, so that one run that needs too much is an error of that run and does not end the whole campaign. */
 function heapMbPerThread(threadCount: number): number {

@@ -201,7 +201,7 @@ export class Coordinator {
     this.checkLimits();
     if (openQueue === undefined)
       await work(folder, {...threads, threadCount, local, campaignJobs, lentCount: () => this.threads.busyCount});
-    // The search for causes has threads of its own.
+    // The search for causes has a pool of its own.
     await pool.close();
     if (openQueue !== undefined) {
       // Also if no run is left: an attempt that was killed can have left jobs, and workers that wait.

@@ -176,7 +176,7 @@ export class CampaignCauses {
   }
 
   /**
-   * The next task for a thread (cause-worker.ts); undefined: none now, but an answer or a run can bring one. Replays
+   * The next task for a thread (runs/worker.ts); undefined: none now, but an answer or a run can bring one. Replays
    * come first, then the experiments that name causes or compare them with the baseline, then the pages with both builds and the explanations, as far as `turns` allows.
    * An explanation takes the shortest run of its cause, so it waits until every run has its cause: then the choice
    * depends on no timing. With `isEarly` it does not wait, because a time limit could end the campaign first.

@@ -1,9 +1,10 @@
 // runs/causes/cause-threads.ts: runs the tasks of a campaign's causes in threads, so that the time limit and signals can end them at any moment.
 
-import {NoAnswer, Pool, workerNamed} from '../../base/host/pool.ts';
+import {NoAnswer, Pool} from '../../base/host/pool.ts';
 import {InputError} from '../../base/input-error.ts';
 import {EXPLAIN_SECONDS_MIN} from '../../explain/save-explanation.ts';
 import type {Stopper} from '../stopper.ts';
+import {WORKER} from '../worker-program.ts';
 import type {CampaignCauses} from './campaign-causes.ts';
 import type {CauseAnswer, CauseTask} from './tasks.ts';
 import {isLong, startsRealMembers} from './tasks.ts';
@@ -38,8 +39,7 @@ const PURPOSES: Readonly<Record<CauseTask['kind'], Purpose>> = {
 export class CauseThreads {
   private readonly causes: CampaignCauses;
   private readonly options: CauseThreadsOptions;
-  /** Replays on real members need processes, and all other tasks the watch for endless events that threads have. */
-  private readonly pools: Record<'real' | 'simulated', Pool<CauseTask, CauseAnswer>>;
+  private readonly pool: Pool<CauseTask, CauseAnswer>;
   private readonly running = new Set<Promise<void>>();
   private readonly errors: unknown[] = [];
   /** When each running task has begun. */
@@ -51,12 +51,7 @@ export class CauseThreads {
   constructor(causes: CampaignCauses, options: CauseThreadsOptions) {
     this.causes = causes;
     this.options = options;
-    const pool = {
-      program: workerNamed('cause-worker', import.meta.url),
-      threadCount: options.threadCount,
-      needsProcess: startsRealMembers,
-    };
-    this.pools = {real: new Pool(pool), simulated: new Pool(pool)};
+    this.pool = new Pool({program: WORKER, threadCount: options.threadCount, needsProcess: startsRealMembers});
     options.stopper.over.addEventListener('abort', () => void this.close(), {once: true});
   }
 
@@ -128,7 +123,7 @@ export class CauseThreads {
     const {isInterrupted, secondsLeft} = this.options.stopper;
     if (isInterrupted) this.causes.endedBy = 'signal';
     else if (secondsLeft < EXPLAIN_SECONDS_MIN) this.causes.endedBy = 'time';
-    await Promise.all(Object.values(this.pools).map((pool) => pool.close()));
+    await this.pool.close();
     await Promise.all(this.running);
   }
 
@@ -138,7 +133,7 @@ export class CauseThreads {
     this.startedMs.set(task, startedMs);
     const abandon = task.kind === 'replay' || task.kind === 'explain' ? this.abandoning.signal : undefined;
     try {
-      return await this.pools[startsRealMembers(task) ? 'real' : 'simulated'].run(task, abandon);
+      return await this.pool.run(task, abandon);
     } catch (error) {
       if (error instanceof NoAnswer && error.why !== 'crashed') return undefined;
       const why = `etcdsim failed: ${error instanceof Error ? error.message : String(error)}`;

@@ -4,9 +4,10 @@
 // react to signals at any time.
 
 import type {PoolOptions} from '../../base/host/pool.ts';
-import {AHEAD_PER_THREAD, NoAnswer, Pool, workerNamed} from '../../base/host/pool.ts';
+import {AHEAD_PER_THREAD, NoAnswer, Pool} from '../../base/host/pool.ts';
 import {InputError} from '../../base/input-error.ts';
 import {engineOf} from '../../history/engine.ts';
+import {WORKER} from '../worker-program.ts';
 import type {Job} from './job.ts';
 import type {JobResult} from './job-result.ts';
 import {failedResult} from './job-result.ts';
@@ -24,7 +25,7 @@ export interface BlocksOptions
 }
 
 export function jobPool(options: BlocksOptions): Pool<Job, JobResult> {
-  const {program = workerNamed('worker', import.meta.url)} = options;
+  const {program = WORKER} = options;
   return new Pool({...options, program, needsProcess: (job) => engineOf(job).clock === 'real'});
 }
 
