@@ -10,6 +10,7 @@ import type {RunRecord} from '../../history/run-record.ts';
 import {type ClientPackage, isIntermediary} from '../../history/through.ts';
 import type {Certainty} from '../../reports/story/story.ts';
 import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
+import {mayBeOfExamination} from '../../scenarios/plan/examination.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import type {RunOptions} from '../../scenarios/plan/run-plan.ts';
 
@@ -98,9 +99,8 @@ export function lastPhaseOf({
   record,
   finding,
 }: Pick<FailedRun, 'engine' | 'record' | 'finding'>): RunOptions['lastPhase'] {
-  const mayBeOfExamination = finding.atEvent === undefined && finding.atUs === record.statistics.simulatedUs;
   if (engine.program === 'model') return undefined;
-  if (mayBeOfExamination) return finding.rule === 'service-hangs' ? 'services' : undefined;
+  if (mayBeOfExamination(finding, record)) return finding.rule === 'service-hangs' ? 'services' : undefined;
   const isHealed = record.timeline.some((event) => event.kind === 'phase' && event.phase === 'heal');
   const hasEndedRun =
     (checkNamed(finding.check).harm === 'exit' || finding.step !== undefined) && !isIndependent(finding);

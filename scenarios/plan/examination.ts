@@ -12,6 +12,7 @@ import {votersOf} from '../../cluster/probes/experiments/reset.ts';
 import {voterNamed} from '../../cluster/probes/processes/choices.ts';
 import {type Examining, ProcessChecks, type ProcessScene} from '../../cluster/probes/processes/process-checks.ts';
 import {countingIn, passesOtherwise, withFindings} from '../../history/counted-findings.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import {type LeftOutName, leftOutOf} from '../../history/left-out.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {withoutAccepted} from '../../history/verdict.ts';
@@ -66,6 +67,10 @@ const withLeftOut = (record: RunRecord, names: readonly LeftOutName[]): RunRecor
   ...record,
   leftOut: leftOutOf([...(record.leftOut ?? []).map(({name}) => name), ...names]),
 });
+
+/** The findings of an examination have the time at which the history ends, and no event. A few others do too. */
+export const mayBeOfExamination = ({atEvent, atUs}: Finding, {statistics}: RunRecord): boolean =>
+  atEvent === undefined && atUs === statistics.simulatedUs;
 
 /** `play` lets the time pass. `isShort`: only the services are used. */
 export function examined(

@@ -15,6 +15,25 @@ test.each([
     plans.push(plan);
     return {findings: []};
   };
-  const {findings} = withNeededSystem({findings: [finding], statistics: {marks}}, PLAN, passing);
+  const {findings} = withNeededSystem({findings: [finding], statistics: {marks, simulatedUs: 9}}, PLAN, passing);
   expect([plans, findings[0].system]).toEqual([Array(runCount).fill({world: {}}), system]);
+});
+
+const LEAK = {kind: 'violation', check: 'leaks', rule: 'goroutines-leak', message: 'a leak', atUs: 9};
+const EXIT = {kind: 'violation', check: 'panic', rule: 'member-exited', message: 'm1 exited', atUs: 9};
+
+test.each([
+  ['strict-renames', LEAK, []],
+  ['coarse-clock', LEAK, [true]],
+  ['strict-renames', EXIT, [true]],
+  ['strict-renames', {...EXIT, atEvent: 5}, [false]],
+])('on %s, the run after %j needs an examination: %j', (system, finding, expected) => {
+  const needs = [];
+  const passing = (_, needsExamination) => {
+    needs.push(needsExamination);
+    return {findings: []};
+  };
+  const statistics = {marks: {'disk: rename lost': 1}, simulatedUs: 9};
+  withNeededSystem({findings: [finding], statistics}, {world: {system}}, passing);
+  expect(needs).toEqual(expected);
 });

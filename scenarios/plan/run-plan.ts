@@ -100,8 +100,10 @@ export function runPlan(plan: Plan, options: RunOptions): RunOutcome {
   const outcome = runOnce(plan, options);
   // The observers of the run must not see a second one.
   const {seed, plant, overrides, engine, fixes = [], lastPhase} = options;
-  const unobserved = (usual: Plan): RunRecord =>
-    runOnce(usual, {seed, plant, overrides, engine, fixes, lastPhase}).record;
+  const unobserved = (usual: Plan, needsExamination: boolean): RunRecord => {
+    const last = needsExamination || lastPhase === 'faults' ? lastPhase : 'history';
+    return runOnce(usual, {seed, plant, overrides, engine, fixes, lastPhase: last}).record;
+  };
   return {...outcome, record: withNeededSystem(outcome.record, plan, unobserved)};
 }
 
