@@ -4,7 +4,7 @@ import {AcceptedFailures} from '../results/accepted-failures.ts';
 import {NO_STATE} from '../state/state.ts';
 import {attributeAll, fakeLines, fakeSpec, STALE} from '../testing/fake-shards.ts';
 import {CampaignCauses} from './campaign-causes.ts';
-import {listedBlame} from './listed-causes.ts';
+import {listedBlame, listedCauses} from './listed-causes.ts';
 
 const OF_CLIENT = {name: 'stale-read-clientv3'};
 const OF_CACHE = {name: 'stale-read-clientv3.in-cache'};
@@ -71,4 +71,16 @@ test('a listed cause names only a run with its package and its trigger', () => {
   expect(listedBlame(cached, [OF_CLIENT])).toBeUndefined();
   expect(listedBlame(plain, [OF_CACHE])).toBeUndefined();
   expect(listedBlame(cached, [{...OF_CACHE, trigger: 'partition'}])).toBeUndefined();
+});
+
+test('a cause stays listed through nights that do not see it, until it is resolved or the build changes', () => {
+  const night = (id, build, seen, resolved = []) => ({id, date: '2000-01-01', builds: [build], causes: seen, resolved});
+  const nights = [
+    night('1', 'older', {'of-older-build': 1}),
+    night('2', 'same', {rare: 1, resolved: 1}),
+    night('3', 'same', {frequent: 9}, ['resolved']),
+  ];
+  const causes = ['of-older-build', 'rare', 'resolved', 'frequent'].map((name) => ({name}));
+  const spec = fakeSpec({id: 'tonight', past: {change: 'none'}});
+  expect(listedCauses({state: {causes, nights}, spec}).map(({name}) => name)).toEqual(['rare', 'frequent']);
 });

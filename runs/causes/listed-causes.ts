@@ -6,17 +6,23 @@ import {traitsOf} from '../../explain/cause/triggers.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import {clientPackageOf} from '../../scenarios/plan/without-through.ts';
 import {type CampaignSpec, isUnchanged} from '../spec.ts';
-import {type EarlierCause, nightsBefore, type State} from '../state/state.ts';
+import {type EarlierCause, nightsBefore, pastOf, type State} from '../state/state.ts';
 import {packageInName, withoutPackage} from './names.ts';
 
 export type ListedCause = Pick<EarlierCause, 'name' | 'trigger' | 'publicBug'>;
 
-/** The causes that the last night has seen on tonight's build, or has known to be there. */
+/** The open causes that a night has seen on tonight's build, or has known to be there. */
 export function listedCauses({state, spec}: {readonly state: State; readonly spec: CampaignSpec}): ListedCause[] {
-  const last = nightsBefore(state, spec.id).at(-1);
-  if (last === undefined || !isUnchanged(spec)) return [];
+  if (!isUnchanged(spec)) return [];
+  const nights = nightsBefore(state, spec.id);
+  const ofBuild = nights.slice(
+    nights.findLastIndex(({builds}) => builds?.join() !== nights.at(-1)?.builds?.join()) + 1,
+  );
+  const isListed = (name: string): boolean =>
+    ofBuild.some(({causes, spared = []}) => Object.hasOwn(causes, name) || spared.includes(name)) &&
+    pastOf([name], nights)?.resolvedOn === undefined;
   return state.causes
-    .filter(({name}) => Object.hasOwn(last.causes, name) || last.spared?.includes(name) === true)
+    .filter(({name}) => isListed(name))
     .map(({name, trigger, publicBug}) => ({name, trigger, publicBug}));
 }
 
