@@ -65,7 +65,7 @@ export interface DrawChoice {
   readonly through?: IntermediaryChoice | undefined;
   /** For a scenario of the generator: the parts that are not those of the seed. */
   readonly redrawn?: Redrawn | undefined;
-  /** For such a scenario: the stretches of requests and faults that share its start and its end. Default: 1. */
+  /** For such a scenario: the stretches of requests and faults that share its start and its end. See Recipe. */
   readonly stretchCount?: number | undefined;
 }
 

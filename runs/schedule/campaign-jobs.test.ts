@@ -111,13 +111,14 @@ test('three of four runs of a night have several stretches, but not the first on
   const night = {overrides: ON_BINARY, seeds: {first: 1}, past: {change: 'none'}, limits: {takesTurns: true}};
   const countsIn = (spec, first) => {
     const jobs = new CampaignJobs(fakeSpec(spec), {});
-    return [0, 1, 2, 3].map((at) => jobs.jobOf(searchOf(first + at)).recipe.stretchCount ?? 1);
+    return [0, 1, 2, 3].map((at) => jobs.jobOf(searchOf(first + at)).recipe.stretchCount);
   };
   const changed = {...night, past: {change: 'unknown'}};
-  expect(countsIn(changed, 105)).toEqual([1, 3, 3, 3]);
+  expect(countsIn(changed, 1)).toEqual([undefined, 1, 1, 1]);
+  expect(countsIn(changed, 105)).toEqual([undefined, 3, 3, 3]);
   // The third has a proxy.
-  expect(countsIn(night, 1)).toEqual([1, 3, 1, 3]);
-  expect([countsIn(changed, 1), countsIn({...night, limits: {}}, 1)]).toEqual(Array(2).fill([1, 1, 1, 1]));
+  expect(countsIn(night, 1)).toEqual([undefined, 3, 1, 3]);
+  expect(countsIn({...night, limits: {}}, 1)).toEqual(Array(4).fill(undefined));
   const job = new CampaignJobs(fakeSpec(night), {}).jobOf(searchOf(2));
   expect(planOf('search', job)).toEqual(planOf('search', {seed: 2, overrides: ON_BINARY, stretchCount: 3}));
 });
@@ -127,6 +128,6 @@ test('a run through a client or proxy has one stretch', () => {
   const overrides = [buildOverride('3.7.5', {file: 'etcd', sha256: '0', version: '3.7.5', driver})];
   const night = fakeSpec({overrides, seeds: {first: 1}, past: {change: 'none'}, limits: {takesTurns: true}});
   const jobs = [2, 3, 4, 6, 7, 8].map((seed) => new CampaignJobs(night, {}).jobOf(searchOf(seed)));
-  const kinds = jobs.map((job) => `${'through' in planOf('search', job)} ${job.recipe.stretchCount ?? 1}`);
+  const kinds = jobs.map((job) => `${'through' in planOf('search', job)} ${job.recipe.stretchCount}`);
   expect(new Set(kinds)).toEqual(new Set(['true 1', 'false 3']));
 });

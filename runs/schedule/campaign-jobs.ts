@@ -27,6 +27,7 @@ import {type CampaignSpec, isUnchanged, type RunKey, SEARCH} from '../spec.ts';
 import type {StoredPlan} from '../state/stored-plans.ts';
 import {attemptWithout, avoidedCountIn, avoidsIn} from './avoid.ts';
 import {ChangeAim} from './change-aim.ts';
+import {hasChange} from './policy.ts';
 
 /** In the output folder; see ExperimentsTask. */
 const SHARED_FOLDER = 'reached';
@@ -41,6 +42,8 @@ const LOWERED_AT_NIGHT_ONE_IN = 10;
 export const STRETCH_COUNT = 3;
 /** Short runs try more settings in the same time, and give a frequent cause a run that shrinks quickly. */
 const SHORT_ONE_IN = 4;
+/** On a new build, these have one stretch. They find its frequent causes, whose pages and explanations repeat them. */
+const FIRST_ROUNDS = 32;
 
 /** For any machine. */
 export function measuredJob(spec: CampaignSpec, run: RunKey, local: LocalFiles): Job {
@@ -72,10 +75,12 @@ function limitsToLower(spec: CampaignSpec, run: RunKey): readonly Limit[] {
   return isTurn ? (spec.baseline?.largeLimits ?? []) : [];
 }
 
-/** A new build begins with short runs. They find its frequent causes sooner, and experiments and the baseline repeat those runs. */
-function mayBeLong(spec: CampaignSpec, run: RunKey): boolean {
-  const isFree = spec.limits.takesTurns === true && (isUnchanged(spec) || !isBeginning(spec, run));
-  return isFree && roundOf(spec, run) % SHORT_ONE_IN !== 0;
+/** Undefined: the plan of its seed. The runs about a change have that, because the baseline repeats them. */
+function stretchCountOf(spec: CampaignSpec, run: RunKey): number | undefined {
+  const round = roundOf(spec, run);
+  const isFree = spec.limits.takesTurns === true && !(hasChange(spec) && isBeginning(spec, run));
+  if (!isFree || round % SHORT_ONE_IN === 0) return undefined;
+  return isUnchanged(spec) || round >= FIRST_ROUNDS ? STRETCH_COUNT : 1;
 }
 
 /** The change may be in what triggers a listed bug, so its runs avoid nothing. */
@@ -233,11 +238,12 @@ export class CampaignJobs {
     const round = roundOf(spec, run);
     const aim = round % 8 < eighths && isBeginning(spec, run) ? all[Math.floor(round / 2) % all.length] : undefined;
     if (aim !== undefined) return {seed, through: {program: aim.program, package: aim.package}};
+    const stretchCount = stretchCountOf(spec, run);
     const recipeOf = (attempt: number): Recipe => {
       const short = {seed: attempt === 0 ? seed : hashText(`${seed} ${attempt}`) >>> 0};
+      if (stretchCount === undefined) return short;
       // Half of the runs through a client or proxy fail, and it takes up to four more runs to tell whose bug that is.
-      const isLong = mayBeLong(spec, run) && this.planOf(short, job).through === undefined;
-      return isLong ? {...short, stretchCount: STRETCH_COUNT} : short;
+      return {...short, stretchCount: this.planOf(short, job).through === undefined ? stretchCount : 1};
     };
     return recipeOf(attemptWithout(avoidedBy(spec, run), (attempt) => this.planOf(recipeOf(attempt), job)));
   }

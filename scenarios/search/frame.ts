@@ -32,7 +32,7 @@ export interface Frame extends Pick<Wishes, 'releases' | 'hasOperator'>, Pick<In
   readonly hasFixedLength: boolean;
   readonly hasFixedSize: boolean;
   readonly redrawn?: Redrawn | undefined;
-  /** How often the run draws from the tables. It has one start and one end. Default: 1. */
+  /** How often the run draws from the tables. It has one start and one end. See Recipe. */
   readonly stretchCount?: number | undefined;
 }
 

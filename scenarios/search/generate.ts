@@ -174,7 +174,7 @@ export function generatePlan(base: Plan, mix: ListedMix, frame: Frame, random: R
   const streamsRanges = releases.every((release) => isServed(release, '/etcdserverpb.KV/RangeStream'));
   const swarmOf = (stretch: Stretch, name: string): Swarm => ({
     ...stretch,
-    isDense: later.length > 0,
+    isDense: frame.stretchCount !== undefined && order === undefined && !frame.hasFixedLength,
     calls: callDrawer(stretch.topics, features, {hasUsers, streamsRanges}, streamOf('calls', name)),
   });
   const laterSwarms = later.map((one, at) => swarmOf(one, `calls ${at + 2}`));

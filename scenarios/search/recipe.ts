@@ -19,8 +19,8 @@ export const RECIPE_SCHEMA = z.object({
   /** It was drawn for one release, also if the campaign has an older one for upgrades. */
   hasOneRelease: z.literal(true).optional(),
   through: z.object({program: z.enum(INTERMEDIARIES), package: z.enum(CLIENT_PACKAGES).optional()}).optional(),
-  /** Absent: 1, as in the plan of a seed. */
-  stretchCount: z.int().min(2).max(10).optional(),
+  /** Present: they have more clients at once than the one stretch in the plan of a seed. */
+  stretchCount: z.int().min(1).max(10).optional(),
   redrawn: z.partialRecord(z.enum(PART_NAMES), z.number()).optional(),
 });
 

@@ -64,7 +64,7 @@ const hadLeader = ({port: {recorder}}: Run): boolean =>
 
 /** Returns the new functions that the run has executed. */
 async function measure(job: RunJob, clock: PhaseClock): Promise<readonly string[]> {
-  const plan = planOf(job.scenario, {...job, stretchCount: job.measuresCoverage === true ? STRETCH_COUNT : 1});
+  const plan = planOf(job.scenario, {...job, stretchCount: job.measuresCoverage === true ? STRETCH_COUNT : undefined});
   clock.charge('drawing the plan');
   const startUs = firstRequestUs(plan);
   const {runUntil} = World.prototype;
