@@ -274,8 +274,8 @@ export class Coordinator {
     const sharesThreads = openQueue === undefined && !this.areRunsOver;
     if (sharesThreads && spent !== undefined && isOverdrawn(spent, this.limitSeconds, threadCount))
       this.threads.abandon();
-    if (results.failingCount >= (this.file.spec.limits.stopAfter ?? Number.POSITIVE_INFINITY))
-      stopper.stopRuns('--stop-after');
+    const {stopAfter} = this.file.spec.limits;
+    if (stopAfter !== undefined && results.failingCount >= stopAfter) stopper.stopRuns('--stop-after');
     const isLast = stopper.secondsLeft < Math.min(NO_RUNS_SECONDS, this.limitSeconds / 10);
     if (isLast && results.expectsFailures) stopper.stopRuns('--time');
   }

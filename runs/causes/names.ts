@@ -186,12 +186,12 @@ export const isPrintedNameOfCure = (name: string): boolean =>
 /** In an accept file or after `Etcdsim-Accept:`, it lets a change pass that no run can reach, such as one of the gRPC proxy. */
 export const UNTESTED_CHANGE = 'untested-change';
 
+const BEGINS_WITH_RULE = new RegExp(`^(?:${Object.keys(RULES).join('|')})(?:$|[-${DETAIL}])`);
+
 /** Can a finding have this name? */
 export const isNameOfFinding = (name: string): boolean =>
   /^[a-z0-9-]+(\.[a-z0-9-]+)?$/.test(name) &&
   (name.startsWith(OF_CASE) ||
     name.startsWith(OF_CHANGE) ||
     Object.values(COSTS).some((cost) => name === `${OF_COST}${cost}`) ||
-    Object.keys(RULES).some(
-      (rule) => name === rule || name.startsWith(`${rule}-`) || name.startsWith(`${rule}${DETAIL}`),
-    ));
+    BEGINS_WITH_RULE.test(name));

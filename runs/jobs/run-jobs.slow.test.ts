@@ -108,3 +108,17 @@ test('one job can be abandoned, and its pool goes on', async () => {
   expect(await run('ok')).toMatchObject({verdict: 'ok'});
   await pool.close();
 });
+
+test('pools with one program share a thread, which ends with the last of them', async () => {
+  const threads = [];
+  const note = (thread) => threads.push(thread);
+  process.on('worker', note);
+  const pools = [1, 2].map(() => jobPool({threadCount: 1, program}));
+  for (const pool of pools) await pool.run(job('ok', 1));
+  await pools[0].close();
+  expect(await pools[1].run(job('ok', 2))).toMatchObject({verdict: 'ok'});
+  await pools[1].close();
+  process.off('worker', note);
+  // A thread that has ended has the id -1.
+  expect(threads.map(({threadId}) => threadId)).toEqual([-1]);
+});

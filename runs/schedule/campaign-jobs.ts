@@ -114,6 +114,8 @@ export class CampaignJobs {
   private readonly reaching: readonly KnownPlan[];
   private readonly aim = new ChangeAim();
   private readonly variations = new Map<string, Recipe>();
+  /** Choosing one takes several draws, and a failed run is asked for again and again. */
+  private readonly recipes = new Map<string, Recipe>();
   private readonly learned = new Set<string>();
 
   constructor(spec: CampaignSpec, local: LocalFiles, {out, stored = []}: Folders = {}) {
@@ -174,7 +176,9 @@ export class CampaignJobs {
     if (run.scenario !== SEARCH || hasOwnMoves(spec)) return this.withPlan(job, run, this.storedPlanOf(run)?.plan);
     const variation = this.variations.get(nameOfRun(run));
     const known = variation ? {recipe: variation} : (this.reachingPlanOf(run) ?? this.storedPlanOf(run));
-    const {plan, recipe}: KnownPlan = known ?? {recipe: this.newRecipeOf(run, job)};
+    const {plan, recipe}: KnownPlan = known ?? {
+      recipe: this.recipes.getOrInsertComputed(nameOfRun(run), () => this.newRecipeOf(run, job)),
+    };
     const isOfSeed = known === undefined && isDeepStrictEqual(recipe, {seed: job.seed});
     const limits = limitsToLower(spec, run);
     if (isOfSeed && limits.length === 0) return {...job, recipe};

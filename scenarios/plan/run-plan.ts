@@ -66,7 +66,7 @@ export interface RunOptions extends RunOrigin {
   readonly traced?: boolean;
   /** Stop after this kernel event, even if operations are open. The history of a run that is stopped by this is not checked. */
   readonly untilEvent?: number | undefined;
-  /** The same for a virtual time. */
+  /** The same for a virtual time. Its findings name no system. */
   readonly untilUs?: number | undefined;
   /**
    * For a run that only looks for one failure. `services`: its examination ends with their use. `history`: it has no
@@ -98,7 +98,9 @@ export interface RunOutcome {
 /** Runs a plan in the simulation to its end and judges it. Throws InputError if its binaries cannot run it. */
 export function runPlan(plan: Plan, options: RunOptions): RunOutcome {
   const outcome = runOnce(plan, options);
-  // The observers of the run must not see a second one.
+  // Such a run is made only for its observers.
+  if (options.untilUs !== undefined) return outcome;
+  // They must not see a second one.
   const {seed, plant, overrides, engine, fixes = [], lastPhase} = options;
   const unobserved = (usual: Plan, needsExamination: boolean): RunRecord => {
     const last = needsExamination || lastPhase === 'faults' ? lastPhase : 'history';
