@@ -210,4 +210,10 @@ describe('a run with three stretches', () => {
     const withPeers = ({subset}) => subset.filter((name) => SITUATIONS[name]?.needs?.includes('peers')).length;
     expect(ratioOf(withPeers)).toBeGreaterThan(2);
   });
+
+  test('has the requests of the short run if that has large values', () => {
+    const seed = plans.findIndex(({subset}) => subset.includes('large values'));
+    const {requests} = planOf('search', {seed, overrides: overridesFor(BINARY), stretchCount: 3});
+    expect(requests).toEqual(plans[seed].requests);
+  });
 });

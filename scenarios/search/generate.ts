@@ -36,7 +36,7 @@ import {isFault, named, sent, type Timed} from './space/targets.ts';
 import {withTlsForSome} from './space/tls.ts';
 import {callDrawer, setUpUsers, TOPICS} from './space/topics.ts';
 import {sessions, writeEpisode} from './space/volleys.ts';
-import {drawStretches, type Stretch} from './stretches.ts';
+import {drawStretches, hasLargeValues, type Stretch} from './stretches.ts';
 
 /** Requests and starts are what a run costs, and not its virtual time. */
 const SITUATION_COUNT = 7;
@@ -172,9 +172,10 @@ export function generatePlan(base: Plan, mix: ListedMix, frame: Frame, random: R
   const plan = mix.adjust?.(drawn) ?? drawn;
   const features = {...commonFeatures(releases, memberCount, random.below(2)), largeValues: false};
   const streamsRanges = releases.every((release) => isServed(release, '/etcdserverpb.KV/RangeStream'));
+  const mayBeDense = frame.stretchCount !== undefined && order === undefined && !frame.hasFixedLength;
   const swarmOf = (stretch: Stretch, name: string): Swarm => ({
     ...stretch,
-    isDense: frame.stretchCount !== undefined && order === undefined && !frame.hasFixedLength,
+    isDense: mayBeDense && !hasLargeValues(stretch),
     calls: callDrawer(stretch.topics, features, {hasUsers, streamsRanges}, streamOf('calls', name)),
   });
   const laterSwarms = later.map((one, at) => swarmOf(one, `calls ${at + 2}`));

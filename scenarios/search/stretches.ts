@@ -71,6 +71,9 @@ function drawFaults({faults}: Mix, fits: (kind: DrawnFaultKind) => boolean, rand
   return [...few(true, 1), ...few(false, random.between(1, FEW.faults))];
 }
 
+/** The history keeps each value as often as it is read. So such a stretch has no further clients, and none follows it. */
+export const hasLargeValues = ({topics}: Stretch): boolean => topics.includes('large values');
+
 /** The first one decides the size of the cluster. */
 export function drawStretches(base: Plan, mix: ListedMix, frame: Frame, hasUsers: boolean, random: Random): Stretches {
   const {engine, hasOperator} = frame;
@@ -102,5 +105,6 @@ export function drawStretches(base: Plan, mix: ListedMix, frame: Frame, hasUsers
       faults: drawFaults(mix, fits, own.stream('faults')),
     };
   });
-  return {first, later, memberCount};
+  const lastAt = [first, ...later].findIndex(hasLargeValues);
+  return {first, later: lastAt < 0 ? later : later.slice(0, lastAt), memberCount};
 }
