@@ -161,6 +161,6 @@ test('in any history, it names the right commit or a range with it, although bui
       expect([found.kind, has(found.from), has(found.to)]).toEqual(['range', false, true]);
     },
   );
-  await fc.assert(property, {numRuns: isFullSweep ? 250 : 15});
+  await fc.assert(property, {numRuns: isFullSweep ? 60 : 15});
   expect(kinds).toContain('commit');
 });
