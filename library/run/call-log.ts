@@ -26,6 +26,9 @@ export const isWrite = (method: Method): boolean => !onlyReads(method) && !canCh
 export class CallLog {
   readonly calls: LoggedCall[] = [];
   private readonly open = new Set<LoggedCall>();
+  private readonly openWrites = new Set<LoggedCall>();
+  /** The open calls that do not race yet: only reads, or a single write. */
+  private readonly calm = new Set<LoggedCall>();
   private readonly nowUs: () => number;
 
   constructor(nowUs: () => number) {
@@ -38,13 +41,7 @@ export class CallLog {
     act: () => Promise<T>,
   ): Promise<T> {
     const logged: LoggedCall = {...call, outcome: undefined, endedUs: 0, isRacing: false};
-    for (const other of this.open) {
-      if (!isWrite(call.method) && !isWrite(other.method)) continue;
-      other.isRacing = true;
-      logged.isRacing = true;
-    }
-    this.calls.push(logged);
-    this.open.add(logged);
+    this.begin(logged);
     try {
       const response = await act();
       logged.outcome = {response};
@@ -54,7 +51,20 @@ export class CallLog {
       throw error;
     } finally {
       logged.endedUs = this.nowUs();
-      this.open.delete(logged);
+      for (const calls of [this.open, this.openWrites, this.calm]) calls.delete(logged);
     }
+  }
+
+  /** A case can open thousands of calls at once, so this must not look at each. */
+  private begin(call: LoggedCall): void {
+    const writes = isWrite(call.method);
+    this.calm.add(call);
+    if ((writes ? this.open : this.openWrites).size > 0) {
+      for (const one of this.calm) one.isRacing = true;
+      this.calm.clear();
+    }
+    this.calls.push(call);
+    this.open.add(call);
+    if (writes) this.openWrites.add(call);
   }
 }
